@@ -9,7 +9,7 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     /// The opening words of advice to do a dry run first. Used when no commit matches the deployed files, because any deployment may then
     /// introduce changes.
     /// </summary>
-    public const string LookFirst = "after checking";
+    public const string DryRunFirst = "after checking";
 
     private const int ShortId = 8;
 
@@ -40,5 +40,5 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
         return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
     }
 
-    private static string AfterADryRun(string command) => $"{LookFirst} {command} --dry-run, {command}";
+    private static string AfterADryRun(string command) => $"{DryRunFirst} {command} --dry-run, {command}";
 }

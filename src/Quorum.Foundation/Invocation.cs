@@ -13,9 +13,9 @@ internal sealed class Invocation(
     /// <summary>
     /// List options that advice extends instead of replacing. Dropping an earlier value would bring back the earlier refusal.
     /// </summary>
-    private static readonly string[] Growing = ["--skip-rules", "--allow"];
+    private static readonly string[] AccumulatingOptions = ["--skip-rules", "--allow"];
 
-    private static readonly string[] Truths = ["true", "false", "yes", "no", "on", "off", "1", "0"];
+    private static readonly string[] BooleanWords = ["true", "false", "yes", "no", "on", "off", "1", "0"];
 
     private static readonly AsyncLocal<Invocation?> Running = new();
 
@@ -51,8 +51,8 @@ internal sealed class Invocation(
         var target = $"{advice.Target} {advice.Argument}".TrimEnd();
         var command = CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
 
-        var mends = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
-        return mends && Deployed is not null ? Deployed.Write(advice, command) : command;
+        var repairs = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
+        return repairs && Deployed is not null ? Deployed.Write(advice, command) : command;
     }
 
     /// <summary>Returns the arguments of this run that must be added to the suggested command, quoted for a shell.</summary>
@@ -103,7 +103,7 @@ internal sealed class Invocation(
         var at = ValueAt(line, option);
         if (at == 0) return [];
 
-        var isBareSwitch = Switches.Contains(option) && !Truths.Contains(line[at].ToLowerInvariant());
+        var isBareSwitch = Switches.Contains(option) && !BooleanWords.Contains(line[at].ToLowerInvariant());
         if (isBareSwitch) return [option];
         if (at == typed.Count) return [];
 
@@ -118,7 +118,7 @@ internal sealed class Invocation(
         {
             var at = ValueAt(line, name);
             if (at == 0 || value is null) line.AddRange(Advice.Again.With(name, value).Words());
-            else if (Growing.Contains(name)) line[at] = $"{line[at]}+{value}";
+            else if (AccumulatingOptions.Contains(name)) line[at] = $"{line[at]}+{value}";
             else line[at] = value;
         }
 

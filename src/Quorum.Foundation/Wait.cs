@@ -17,7 +17,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// The active waits and their start times. The running command's display creates the dictionary, and each wait is listed in it until
     /// the wait finishes.
     /// </summary>
-    public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> UnderWay = new();
+    public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> Active = new();
 
     private const double Growth = 1.5;
 
@@ -30,7 +30,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     /// <summary>Returns an exponential backoff, for an operation that may take seconds or an hour.</summary>
     public static Func<int, TimeSpan> Growing(TimeSpan first, TimeSpan longest) =>
-        looks => first * Math.Min(Math.Pow(Growth, looks - 1), longest / first);
+        polls => first * Math.Min(Math.Pow(Growth, polls - 1), longest / first);
 
     /// <summary>
     /// Records the current state of a long operation, such as a snapshot. From then on, the timeout restarts whenever the state changes,
@@ -44,7 +44,7 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
         if (!hasMoved) return false;
 
         _movedAt = clock.Now;
-        RunEnd.Current?.HasProgressed = true;
+        RunDeadline.Current?.HasProgressed = true;
         return true;
     }
 
@@ -57,20 +57,20 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     /// <summary>
     /// Yields the elapsed time before each poll. The first poll is immediate. The sequence stops when a poll finishes after the timeout.
     /// </summary>
-    public async IAsyncEnumerable<TimeSpan> LooksAsync([EnumeratorCancellation] CancellationToken cancellation)
+    public async IAsyncEnumerable<TimeSpan> PollsAsync([EnumeratorCancellation] CancellationToken cancellation)
     {
         var began = _movedAt = clock.Now;
-        var shown = UnderWay.Value;
+        var shown = Active.Value;
         shown?.TryAdd(this, began);
         try
         {
-            for (var looks = 1; ; looks++)
+            for (var polls = 1; ; polls++)
             {
                 yield return clock.Now - began;
                 if (clock.Now - _movedAt >= limit) yield break;
 
-                if (_work is not null) RunEnd.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
-                await clock.Delay(pause(looks), cancellation);
+                if (_work is not null) RunDeadline.Current?.Require(clock.Now, TimeSpan.Zero, $"the wait for {what}");
+                await clock.Delay(pause(polls), cancellation);
             }
         }
         finally
@@ -81,5 +81,5 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
 
     /// <returns>False if the wait timed out.</returns>
     public ValueTask<bool> UntilAsync(Func<Task<bool>> holds, CancellationToken cancellation) =>
-        LooksAsync(cancellation).AnyAsync(async (_, _) => await holds(), CancellationToken.None);
+        PollsAsync(cancellation).AnyAsync(async (_, _) => await holds(), CancellationToken.None);
 }

@@ -25,7 +25,7 @@ public static class Decider
         Surprises.AnotherNodeCameBack,
         InstanceRefresh.IsNotPossible,
         FirstDeployment.HasNotFormedTheCluster,
-        EarlyDrain.IsGivenUp,
+        EarlyDrain.IsAbandoned,
 
         // Slots that are down come back before anything else is touched.
         DownSlots.StoppedByOthers,
@@ -49,7 +49,7 @@ public static class Decider
         OpenSet.IsBack,
         OpenSet.HasOtherRoles,
         UnfitSlots.FailedCopiesAreTriedAgain,
-        UnfitSlots.NeedAWayOut,
+        UnfitSlots.RollBackOrHalt,
         OpenSet.Recovers,
         End.EverySlotIsUp,
         NextSet.IsToBeChosen,
@@ -61,7 +61,7 @@ public static class Decider
         var decision = FirstThatApplies(view);
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
-        if (decision.MayWaitForMoves) decision = MovesInTheWay.AreCancelled(view) ?? decision;
+        if (decision.MayWaitForMoves) decision = BlockingMoves.AreCancelled(view) ?? decision;
         var hopeless = decision.Kind == DecisionKind.Wait ? HopelessWait.InsteadOf(decision.Why, view) : null;
         if (hopeless is not null)
             decision = Wait(view, decision.For, hopeless, HopelessWait.Patience(policy), decision.Slots);

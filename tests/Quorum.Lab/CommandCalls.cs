@@ -27,7 +27,7 @@ internal static class CommandCalls
         CancellationToken cancellation = default)
     {
         var stages = StagesOfDeploy(settings);
-        var display = new ProgramDisplay(progress) { WhenEnded = ended };
+        var display = new ProgramDisplay(progress) { OnCompleted = ended };
 
         await using var runner = new CommandRunner(settings, clock, stages, display);
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);
@@ -133,12 +133,12 @@ internal static class CommandCalls
     public static async Task<string> CurlAsync(ProvisionedCluster cluster, string path)
     {
         var printed = "";
-        var run = new SingleRun(cluster.Context, cluster) { Display = new() { WhenPrinted = text => printed = text } };
+        var run = new SingleRun(cluster.Context, cluster) { Display = new() { OnData = text => printed = text } };
         await run.RunAsync(new CurlCommand(path, null, null, null, null), default);
         return printed;
     }
 
     private static SingleRun Run(
         StageContext context, ProvisionedCluster? cluster = null, IProgress<StageProgress>? progress = null, Action<string>? say = null) =>
-        new(context, cluster) { Display = new(progress) { WhenSaid = say ?? (_ => { }) } };
+        new(context, cluster) { Display = new(progress) { OnMessage = say ?? (_ => { }) } };
 }

@@ -42,7 +42,7 @@ internal sealed class DeprecationWatch : IObserver<DiagnosticListener>, IObserve
         // The type of the event's payload is not public.
         var response = written.Value?.GetType().GetProperty("Response")?.GetValue(written.Value) as HttpResponseMessage;
         if (response?.RequestMessage is null) return;
-        if (!response.RequestMessage.Options.TryGetValue(CommandWay.Call, out var call)) return;
+        if (!response.RequestMessage.Options.TryGetValue(RunCommandState.Call, out var call)) return;
         if (!response.Headers.NonValidated.TryGetValues("Warning", out var warnings)) return;
 
         foreach (var warning in warnings) _warnings[$"{call.Name}: {warning}"] = true;

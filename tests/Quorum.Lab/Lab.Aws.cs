@@ -31,24 +31,24 @@ internal sealed partial class Lab
     }
 
     /// <summary>Makes the simulated nodes store users and roles in a security index that has no replica.</summary>
-    public Task MakeSecurityIndexAsync() => AskCloudAsync(HttpMethod.Put, "security-index");
+    public Task CreateSecurityIndexAsync() => CallCloudAsync(HttpMethod.Put, "security-index");
 
     /// <summary>Disconnects the slot's ECS agent.</summary>
-    public Task SilenceAgentAsync(string slot) => AskCloudAsync(HttpMethod.Delete, $"agents/{slot}");
+    public Task SilenceAgentAsync(string slot) => CallCloudAsync(HttpMethod.Delete, $"agents/{slot}");
 
     /// <summary>Runs a command while AWS rejects every change to one resource.</summary>
     public async Task<LabRun> RefusingAsync(string resource, Func<Task<LabRun>> command)
     {
-        await AskCloudAsync(HttpMethod.Put, $"refusals/{resource}");
+        await CallCloudAsync(HttpMethod.Put, $"refusals/{resource}");
         var run = await command();
-        await AskCloudAsync(HttpMethod.Delete, $"refusals/{resource}");
+        await CallCloudAsync(HttpMethod.Delete, $"refusals/{resource}");
         return run;
     }
 
     /// <summary>Sets whether AWS can launch instances in the zones with the specified letters.</summary>
     public async Task OpenZonesAsync(bool open, string zones)
     {
-        foreach (var letter in zones) await AskCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
+        foreach (var letter in zones) await CallCloudAsync(open ? HttpMethod.Put : HttpMethod.Delete, $"zones/{Settings.Region}{letter}");
     }
 
     public async Task TerminateAsync(IEnumerable<Instance> instances)
@@ -61,7 +61,7 @@ internal sealed partial class Lab
     public async Task<Instance?> BastionAsync() => (await InstancesAsync("running", "quorum:role")).SingleOrDefault();
 
     /// <summary>Returns the instance that received the latest SSM command.</summary>
-    public async Task<Instance> LastAskedAsync()
+    public async Task<Instance> LastSsmTargetAsync()
     {
         using var aws = new AwsClients(Settings);
         var last = (await aws.Ssm.ListCommandInvocationsAsync(new())).CommandInvocations.MaxBy(command => command.RequestedDateTime)!;
@@ -82,14 +82,14 @@ internal sealed partial class Lab
     }
 
     /// <summary>Recovers from the loss of all instances: waits for Auto Scaling to replace them, then deploys.</summary>
-    public async Task BringBackAsync()
+    public async Task RecoverAllSlotsAsync()
     {
         await UntilAsync(async () => (await InstancesAsync("running")).Count >= Settings.ZoneCount * Settings.SlotsPerZone);
         await DeployAsync();
     }
 
     /// <summary>Returns the tasks that stopped within the last hour.</summary>
-    public async Task<IReadOnlyList<Amazon.ECS.Model.Task>> EndedAsync()
+    public async Task<IReadOnlyList<Amazon.ECS.Model.Task>> StoppedTasksAsync()
     {
         using var aws = new AwsClients(Settings);
         return await new EcsClusterReader(aws.Ecs, Settings.EcsClusterName).TasksAsync([DesiredStatus.STOPPED], default);

@@ -32,7 +32,7 @@ internal sealed partial class Lab
 
     public static SlotStatus Slot(ClusterStatus status, string name) => Slots(status).Single(slot => slot.Name == name);
 
-    public static bool IsWhole(ClusterStatus status) =>
+    public static bool IsGreenAndComplete(ClusterStatus status) =>
         status is { Health: HealthStatus.Green, Deployments: [] } && Slots(status).All(slot => slot.InCluster);
 
     public string VolumeOf(string slot) => Path.Combine(Settings.LocalFolder, "volumes", slot);
@@ -115,15 +115,15 @@ internal sealed partial class Lab
     {
         const string oneCopy = """{"security":{"index.auto_expand_replicas":"false","index.number_of_replicas":0}}""";
         if (IsReal) await SendAsync("PUT", "/_security/settings", oneCopy);
-        else await AskCloudAsync(HttpMethod.Put, "security-index");
+        else await CallCloudAsync(HttpMethod.Put, "security-index");
         await SendAsync("GET", $"/_cluster/health/{SecurityIndex}?wait_for_status=green");
     }
 
     /// <param name="fault">kill, pause, resume, cut, heal, fill or free.</param>
-    public Task StrikeAsync(string slot, string fault) => AskCloudAsync(HttpMethod.Post, $"nodes/{slot}/{fault}");
+    public Task StrikeAsync(string slot, string fault) => CallCloudAsync(HttpMethod.Post, $"nodes/{slot}/{fault}");
 
     /// <summary>Calls the embedded AWS's own API.</summary>
-    public async Task AskCloudAsync(HttpMethod method, string path)
+    public async Task CallCloudAsync(HttpMethod method, string path)
     {
         using var http = new LocalAccessKey(Settings.LocalKeyFile).Client();
         using var answer = await http.SendAsync(new(method, $"{Settings.LocalEndpoint}/_quorum/{path}"), Cancellation);

@@ -60,7 +60,7 @@ internal sealed partial class Lab
         await LoseVolumesAsync(primary);
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
         await SetAsync(index, Allocation, null);
-        await UntilCalmAsync();
+        await UntilShardsSettleAsync();
         return replica;
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class Lab
     /// Waits until every slot is in the cluster, and every shard copy that can start has started. Skips the one-minute allocation delay for
     /// the replicas of a node that has lost its volume.
     /// </summary>
-    public async Task UntilCalmAsync()
+    public async Task UntilShardsSettleAsync()
     {
         await UntilAsync(status => Slots(status).All(slot => slot.InCluster));
         var waiting = await LackingReplicasAsync();

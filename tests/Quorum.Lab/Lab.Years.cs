@@ -17,7 +17,7 @@ internal sealed partial class Lab
         _end.Dispose();
         World.Do(() => World.Queue.Leap(time));
         _machine!.Clock.Leap(time);
-        _end = new(StoryLimit, Clock.Timers());
+        _end = new(ScenarioLimit, Clock.Timers());
 
         // The nightly snapshot and the alarms catch up.
         await Clock.Delay(Settling, Cancellation);

@@ -17,7 +17,7 @@ internal sealed partial class Lab : IAsyncDisposable
     private const string SimulatedVersion = "8.17.2";
 
     /// <summary>The time limit that makes a hanging scenario fail. It is far longer than any scenario needs.</summary>
-    private static readonly TimeSpan StoryLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan ScenarioLimit = TimeSpan.FromMinutes(30);
 
     /// <summary>How long to wait after the embedded AWS starts, so that the nodes can recover their shards.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(10);
@@ -37,7 +37,7 @@ internal sealed partial class Lab : IAsyncDisposable
         Place = place;
         Copy = new(prefersMemory: place == Place.Memory);
         _machine = machine;
-        Begin(StoryLimit);
+        Begin(ScenarioLimit);
     }
 
     public Place Place { get; }
@@ -105,7 +105,7 @@ internal sealed partial class Lab : IAsyncDisposable
         if (_machine is null)
         {
             await MustAsync("LocalUp");
-            await UntilAsync(IsWhole);
+            await UntilAsync(IsGreenAndComplete);
         }
         else
         {
@@ -113,7 +113,7 @@ internal sealed partial class Lab : IAsyncDisposable
             await _machine.StartAsync(Copy.LocalFolder, Port);
             await Clock.Delay(Settling, CancellationToken.None);
         }
-        Begin(StoryLimit);
+        Begin(ScenarioLimit);
     }
 
     /// <summary>
@@ -152,7 +152,7 @@ internal sealed partial class Lab : IAsyncDisposable
         if (shape.Steps is []) return;
 
         foreach (var step in shape.Steps) await step.Take(this);
-        await UntilAsync(IsWhole);
+        await UntilAsync(IsGreenAndComplete);
         if (IsReal) await RequireRealNodesAsync();
         else await RestoreAsync(Saved[(shape.Key, Place)] = await SaveAsync());
     }

@@ -51,7 +51,7 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
             var id = ++_written;
-            if (await AskAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
+            if (await RequestAsync(HttpMethod.Put, $"/{Index(id)}/_doc/{id}", new { id }) is not null) _acknowledged.Add(id);
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
         DateTimeOffset? masterLost = null;
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
-            if (await AskAsync(HttpMethod.Get, State, needs: "master_node") is not { } state)
+            if (await RequestAsync(HttpMethod.Get, State, needs: "master_node") is not { } state)
             {
                 masterLost ??= lab.Clock.Now;
                 continue;
@@ -96,10 +96,10 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
     }
 
     private async Task<JsonNode> RequireAsync(HttpMethod method, string path, object? body = null) =>
-        await AskAsync(method, path, body) ?? throw new InvalidOperationException($"no node answers {method} {path}");
+        await RequestAsync(method, path, body) ?? throw new InvalidOperationException($"no node answers {method} {path}");
 
     /// <returns>The first successful response from any node, or null if all nodes fail.</returns>
-    private async Task<JsonNode?> AskAsync(HttpMethod method, string path, object? body = null, string? needs = null)
+    private async Task<JsonNode?> RequestAsync(HttpMethod method, string path, object? body = null, string? needs = null)
     {
         if (_lastGood is { } known && await TryAsync(known) is { } answer) return answer;
 

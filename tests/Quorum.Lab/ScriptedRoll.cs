@@ -14,7 +14,7 @@ internal static class ScriptedRoll
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5), Pause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>https://www.elastic.co/guide/en/elasticsearch/reference/8.17/restart-cluster.html#restart-cluster-rolling</summary>
-    public static Task<Sight> CarefulAsync(Lab lab) => RunAsync(
+    public static Task<EndToEndResult> CarefulAsync(Lab lab) => RunAsync(
         lab,
         async (client, service, nodes) =>
         {
@@ -28,10 +28,10 @@ internal static class ScriptedRoll
         });
 
     /// <summary>The next one as soon as the last one is in the cluster again, whatever its shards do.</summary>
-    public static Task<Sight> CarelessAsync(Lab lab) => CarelessAsync(lab, _ => { });
+    public static Task<EndToEndResult> CarelessAsync(Lab lab) => CarelessAsync(lab, _ => { });
 
     /// <param name="restarted">Told the times of each node. The call of the AWS CLI counts as its drain.</param>
-    public static Task<Sight> CarelessAsync(Lab lab, Action<RestartTimes> restarted) => RunAsync(
+    public static Task<EndToEndResult> CarelessAsync(Lab lab, Action<RestartTimes> restarted) => RunAsync(
         lab,
         async (client, service, _) =>
         {
@@ -49,7 +49,7 @@ internal static class ScriptedRoll
             restarted(RestartTimes.InOrder(service, began, asked, gone ?? asked, started.Value, back, back, back));
         });
 
-    private static async Task<Sight> RunAsync(Lab lab, Func<ElasticsearchClient, string, int, Task> restart)
+    private static async Task<EndToEndResult> RunAsync(Lab lab, Func<ElasticsearchClient, string, int, Task> restart)
     {
         Require(ProcessRun.OnPath("aws") is not null, "the AWS CLI is not installed");
         var client = await lab.ClientAsync();

@@ -8,7 +8,7 @@ public sealed class ReshapingTests
 {
     private const int MostSeeds = 1500;
 
-    private static readonly Dictionary<string, Scenario> Ways = new()
+    private static readonly Dictionary<string, Scenario> Transitions = new()
     {
         ["fewer slots"] = Between(1, Six, Three),
         ["masters and tiers of their own"] = Between(1, Three, Tiered),
@@ -17,7 +17,7 @@ public sealed class ReshapingTests
         ["masters give up their data"] = Between(1, Six, MastersInPlace),
     };
 
-    public static TheoryData<string> WayNames => [.. Ways.Keys];
+    public static TheoryData<string> TransitionNames => [.. Transitions.Keys];
 
     public static TheoryData<string> BugNames => [.. PlantedReshapingBugs.All.Select(bug => bug.Name)];
 
@@ -61,16 +61,16 @@ public sealed class ReshapingTests
     /// call.
     /// </summary>
     [Theory]
-    [MemberData(nameof(WayNames))]
+    [MemberData(nameof(TransitionNames))]
     [Trait(Tier.Name, Tier.Ci)]
     public void Reshaping_KilledAtEveryCall_TheNextRunArrives(string way)
     {
-        var calls = Rehearse.Run(Ways[way]).Calls;
+        var calls = Rehearse.Run(Transitions[way]).Calls;
         Assert.True(calls > 20);
 
         Assert.All(Enumerable.Range(1, calls), call =>
         {
-            var result = Rehearse.Run(Ways[way], trace: false, runner =>
+            var result = Rehearse.Run(Transitions[way], trace: false, runner =>
             {
                 if (runner.Number == 1) (runner.KillAtCall, runner.KillAfterEffect) = (call, true);
             });
@@ -80,10 +80,10 @@ public sealed class ReshapingTests
     }
 
     [Theory]
-    [MemberData(nameof(WayNames))]
-    public void Reshaping_TakenBackHalfWay_EndsInTheFormerShape(string way)
+    [MemberData(nameof(TransitionNames))]
+    public void Reshaping_RevertedHalfway_RestoresThePreviousShape(string way)
     {
-        var (scenario, seconds) = (Ways[way], Rehearse.Run(Ways[way]).Virtual.TotalSeconds);
+        var (scenario, seconds) = (Transitions[way], Rehearse.Run(Transitions[way]).Virtual.TotalSeconds);
 
         Assert.All(Enumerable.Range(0, 20), part =>
         {
@@ -94,7 +94,7 @@ public sealed class ReshapingTests
     }
 
     [Fact]
-    public void Drain_IndexMayNotMove_HaltsWithTheReasonAndGoesOnWhenItMay()
+    public void Drain_IndexMayNotMove_HaltsWithTheReasonAndResumesWhenItMay()
     {
         var scenario = Between(1, Three, Renamed);
 
@@ -117,7 +117,7 @@ public sealed class ReshapingTests
     }
 
     [Fact]
-    public void ChangeOfRoles_RevisionDoesNotStart_HaltsUntilTheFormerRolesAreDeclared()
+    public void ChangeOfRoles_RevisionDoesNotStart_HaltsUntilThePreviousRolesAreDeclared()
     {
         var scenario = Between(1, MastersInPlace, Six) with { Change = ChangeKind.BrokenConfiguration };
 
@@ -147,7 +147,7 @@ public sealed class ReshapingTests
     }
 
     [Fact]
-    public void Trace_OfAReshaping_PlaysTheSame()
+    public void Trace_OfAReshaping_RunsTheSame()
     {
         var result = Rehearse.Run(Make(8), trace: true);
 

@@ -28,7 +28,7 @@ public sealed class LabTests
     }
 
     [Fact]
-    public void Stories_ThatCanRunInMemory_CallNothingThatKnowsTheRealTime()
+    public void Scenarios_ThatCanRunInMemory_CallNothingThatKnowsTheRealTime()
     {
         using var module = ModuleDefinition.ReadModule(typeof(LabTests).Assembly.Location);
         var calls = from type in module.GetTypes()
@@ -45,7 +45,7 @@ public sealed class LabTests
     }
 
     [Fact]
-    public async Task Client_WhileTheSecurityIndexIsAway_LogsInWithTheRescueLogin()
+    public async Task Client_WhileTheSecurityIndexIsUnavailable_LogsInWithTheRescueLogin()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
         await lab.KeepOneCopyOfSecurityAsync();
@@ -60,7 +60,7 @@ public sealed class LabTests
     }
 
     [Fact]
-    public async Task Shape_AfterAStoryThatChangedIt_IsAsItWasSaved()
+    public async Task Shape_AfterAScenarioThatChangedIt_IsAsItWasSaved()
     {
         await using (var first = await Lab.OpenAsync(Shape.Settled))
         {

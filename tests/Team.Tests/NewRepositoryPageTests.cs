@@ -4,7 +4,7 @@ namespace Team.Tests;
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "8")]
 [Trait("Fixture", nameof(NewRepositoryPageTests))]
-public sealed class NewRepositoryPageTests(Desk desk) : IClassFixture<Desk>
+public sealed class NewRepositoryPageTests(Workstation desk) : IClassFixture<Workstation>
 {
     private const string Team = "search";
 
@@ -14,7 +14,7 @@ public sealed class NewRepositoryPageTests(Desk desk) : IClassFixture<Desk>
     [MemberData(nameof(Pages))]
     public async Task Page_FollowedAsWritten_PrintsWhatItShows(string name)
     {
-        if (!Directory.Exists(desk.At(Team))) await MakeRepositoryAsync();
+        if (!Directory.Exists(desk.At(Team))) await CreateRepositoryAsync();
         try
         {
             await new TaskPage(desk.At(Team), RunAsync).FollowAsync(name);
@@ -28,7 +28,7 @@ public sealed class NewRepositoryPageTests(Desk desk) : IClassFixture<Desk>
         }
     }
 
-    private async Task MakeRepositoryAsync()
+    private async Task CreateRepositoryAsync()
     {
         await desk.CloneAsync();
         await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{Team}");

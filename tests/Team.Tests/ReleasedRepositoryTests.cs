@@ -5,7 +5,7 @@ namespace Team.Tests;
 /// <summary>
 /// Upgrades a repository that an earlier release created to this checkout's packages, as docs/your-repository.md describes.
 /// </summary>
-public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
+public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Workstation>
 {
     private static readonly string Folder = Path.Combine(ProcessRun.Repository, "tests", "cases", "released");
 
@@ -18,7 +18,7 @@ public sealed class ReleasedRepositoryTests(Desk desk) : IClassFixture<Desk>
     [Theory]
     [MemberData(nameof(Releases))]
     [Trait(Tier.EveryCommit, "the packages are what teams get")]
-    public async Task Repository_WithTodaysPackages_IsToldItsStepsOnceAndKeepsItsCluster(string release)
+    public async Task Repository_WithCurrentPackages_PrintsItsStepsOnceAndKeepsItsCluster(string release)
     {
         await desk.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");
         ReleasedState.Unpack($"{Folder}/{release}/settled.tgz", desk.At(release));

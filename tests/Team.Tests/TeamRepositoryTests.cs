@@ -8,7 +8,7 @@ namespace Team.Tests;
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "40")]
 [Trait("Fixture", nameof(TeamRepositoryTests))]
-public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsyncLifetime
+public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workstation>, IAsyncLifetime
 {
     private const int MostFiles = 27, Books = 20;
     private const string Green = "6 slots started, the cluster is green";
@@ -54,7 +54,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
     public async Task New_InALargerRepository_DeploysInAColleaguesCloneWithTheTeamsOwnTargetsAndResources()
     {
         const string made = "company/ops/Shop_Search", team = "colleague/ops/Shop_Search";
-        await MakeCompanyAsync();
+        await CreateCompanyAsync();
         var said = await desk.RunAsync("quorum", $"./build.sh New --new-folder ../{made}");
         Assert.Matches("commit .nuke/packages.* its workflows are in .*company/.github/workflows", said);
         Assert.Contains("a new or empty folder", (await desk.TryAsync("quorum", $"./build.sh New --new-folder ../{made}")).All);
@@ -134,7 +134,7 @@ public sealed class TeamRepositoryTests(Desk desk) : IClassFixture<Desk>, IAsync
     }
 
     /// <summary>Creates a company repository whose top-level files could each break a build in a subfolder.</summary>
-    private async Task MakeCompanyAsync()
+    private async Task CreateCompanyAsync()
     {
         var sources = await desk.RunAsync("company", "git init -q && dotnet nuget list source");
         var mapped = Regex.Matches(sources, @"\d+\. +(.+) \[").Select(name => name.Groups[1].Value)

@@ -4,7 +4,7 @@ using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rollout;
 using Quorum.Stack.Graph;
-using Weather = Quorum.Rehearsal.Scenarios.Weather;
+using BackgroundLoad = Quorum.Rehearsal.Scenarios.BackgroundLoad;
 
 namespace Quorum.Bench;
 
@@ -19,7 +19,8 @@ internal static class BusyCluster
     /// The background load: two copies rebalance at a time, and an hourly snapshot takes ten minutes. The roll starts at a random point in
     /// the hour.
     /// </summary>
-    private static readonly Weather Busy = new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
+    private static readonly BackgroundLoad Busy =
+        new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
     {
         FirstSnapshotWithinSeconds = 3600,
     };
@@ -27,7 +28,7 @@ internal static class BusyCluster
     public static Task RunAsync(Measurements bench)
     {
         const string point = "30 nodes with 20 copies of 50 GB each, in virtual time";
-        var resting = RollMinutes(weather: null, setSize: SlotsPerZone);
+        var resting = RollMinutes(load: null, setSize: SlotsPerZone);
         var busy = RollMinutes(Busy, setSize: SlotsPerZone);
         bench.Add(new(point, "a roll of an idle cluster", "min", resting));
         bench.Add(new(point, "a roll with background load", "min", busy, "one node at a time", RollMinutes(Busy, setSize: 1)));
@@ -41,13 +42,13 @@ internal static class BusyCluster
         return Task.CompletedTask;
     }
 
-    private static List<double> RollMinutes(Weather? weather, int setSize) =>
+    private static List<double> RollMinutes(BackgroundLoad? load, int setSize) =>
     [
         .. Enumerable.Range(1, Seeds).AsParallel().AsOrdered().Select(seed =>
         {
-            var scenario = Cluster((ulong)seed, SlotsPerZone, Indices, ShardsPerIndex) with { Weather = weather, HasBalancer = true };
+            var scenario = Cluster((ulong)seed, SlotsPerZone, Indices, ShardsPerIndex) with { Weather = load, HasBalancer = true };
             var times = new DecisionTimes();
-            Play(scenario, new() { Policy = policy => policy with { MaxSetSize = setSize }, Events = times });
+            Run(scenario, new() { Policy = policy => policy with { MaxSetSize = setSize }, Events = times });
             return (times.Last - times.First!.Value).TotalMinutes;
         }),
     ];
@@ -57,7 +58,7 @@ internal static class BusyCluster
     {
         var cluster = Cluster(seed: 1, slotsPerZone: 4, indices: 4, shards: 20) with { RecoveryBytesPerSecond = rate };
         var staying = cluster.Slots.Where(slot => !slot.Name.EndsWith('4')).ToDictionary(slot => slot.Name, slot => slot.Roles);
-        return Play(cluster with { Reshaping = new([], staying) }, Hooks.None).Virtual.TotalHours;
+        return Run(cluster with { Reshaping = new([], staying) }, Hooks.None).Virtual.TotalHours;
     }
 
     /// <summary>
@@ -75,7 +76,7 @@ internal static class BusyCluster
     };
 
     /// <summary>Runs the scenario on a thread with a large stack, because the driver's async continuations nest deeply.</summary>
-    private static RehearsalResult Play(Scenario scenario, Hooks hooks)
+    private static RehearsalResult Run(Scenario scenario, Hooks hooks)
     {
         RehearsalResult result = null!;
         var thread = new Thread(() => result = Rehearse.Run(scenario, trace: false, runner => runner.Hooks = hooks), 64 << 20);

@@ -9,7 +9,7 @@ internal static class Points
         ["deploy"] = Deployments.RunAsync,
         ["roll"] = Rolls.RunAsync,
         ["move"] = Moves.RunAsync,
-        ["access"] = WaysIn.RunAsync,
+        ["access"] = AccessMethods.RunAsync,
         ["tests"] = Suite.RunAsync,
         ["push"] = Pushes.RunAsync,
         ["rehearsal"] = Rehearsals.RunAsync,

@@ -38,7 +38,7 @@ public interface IPack : IStage
             var workflows = new CallerWorkflows(repository.Folder);
             var edits = workflows.Edits(source: null);
             foreach (var edit in edits) edit.Apply();
-            if (edits.Count > 0) summary += $". It is part of a larger repository, so its workflows are in {workflows.WhereGitHubLooks}";
+            if (edits.Count > 0) summary += $". It is part of a larger repository, so its workflows are in {workflows.RootWorkflowsFolder}";
             var outcome = Made(nameof(New), summary, version);
             return workflows.Warnings.Aggregate(outcome, (all, warning) => all.With(StageOutcome.Warning, warning)) with
             {

@@ -65,7 +65,7 @@ public interface IRehearse : IStage
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
             Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
         };
-        return Session.PlayAsync(law, test => test.IsOfTheLaw, Testing.TestPart.Whole, cancellation);
+        return Session.PlayAsync(law, test => test.IsInterruptionTest, Testing.TestPart.Whole, cancellation);
     }
 
     private RehearsalOptions Options()

@@ -42,7 +42,7 @@ public interface ITest : IStage
             var files = await FormatCheck.ChangedFilesAsync(RootDirectory);
             Log.Information("checking {Count} files", files.Count);
             await FormatCheck.RunAsync(RootDirectory, files, Fix);
-            Session.SayLast($"{files.Count} files are formatted");
+            Session.PrintLast($"{files.Count} files are formatted");
         }));
 
     /// <param name="tiers">The tiers to run, without their end-to-end tests, which <c>TestContainers</c> runs. The complete interruption
@@ -61,6 +61,6 @@ public interface ITest : IStage
         bool IsChosen(TestCase test) =>
             test.Trial is null && (TestName is null ? IsInTheTiers(test) : test.DisplayName.Contains(TestName));
 
-        bool IsInTheTiers(TestCase test) => test.IsOfTheLaw ? tiers is [Tier.Scheduled] : tiers.Contains(test.Tier);
+        bool IsInTheTiers(TestCase test) => test.IsInterruptionTest ? tiers is [Tier.Scheduled] : tiers.Contains(test.Tier);
     });
 }

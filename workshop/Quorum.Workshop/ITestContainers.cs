@@ -20,21 +20,21 @@ public interface ITestContainers : ITest
         .Executes(() => Session.ShowAsync(nameof(TestContainers), async command =>
         {
             var part = Testing.TestPart.Parse(TestPart);
-            var choice = new TrialChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated");
-            var rows = new TrialRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
+            var choice = new EndToEndChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated");
+            var rows = new EndToEndRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
             var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { AtOnce = 1, Ended = rows.Take };
-            choice.PassOn(run.Variables);
+            choice.SetVariables(run.Variables);
 
             var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.Trial is not null);
             choice.RequireKnown([.. trials.Select(each => each.Test.Trial!)]);
-            var asked = part.Of(trials.FindAll(each => choice.AsksFor(each.Test)), each => each.Test);
+            var asked = part.Of(trials.FindAll(each => choice.Selects(each.Test)), each => each.Test);
             if (TrialsComplete) choice.RequireNoneLeftOut([.. asked.Select(each => each.Test)]);
 
             var chosen = asked.FindAll(each => choice.WhyLeftOut(each.Test) is null);
             rows.Begin([.. trials.Select(each => each.Test)], [.. asked.Select(each => each.Test)], choice);
             var report = await run.RunAsync(chosen, command.Cancellation);
 
-            foreach (var line in report.Lines.Prepend(rows.Counts)) Session.SayLast(line);
+            foreach (var line in report.Lines.Prepend(rows.Counts)) Session.PrintLast(line);
             report.RequireSuccess();
             if (TrialsComplete) report.RequireNoneSkipped();
         }));

@@ -31,8 +31,8 @@ internal static class WorkshopCommands
         if (run.RepeatsFailures) chosen = [.. chosen.Union(run.FailuresAmong(all))];
         var report = await run.RunAsync(chosen, cancellation);
 
-        session.SayLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");
-        foreach (var line in report.Lines) session.SayLast(line);
+        session.PrintLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");
+        foreach (var line in report.Lines) session.PrintLast(line);
         report.RequireSuccess();
     }
 

@@ -16,7 +16,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
     [GeneratedRegex(@"^[A-Za-z0-9][A-Za-z0-9.-]*\z")]
     private static partial Regex HostName { get; }
 
-    public IEnumerable<string> AgainstMaking(GraphResource resource) => ServiceRules.Problems(resource).Concat(resource.Type switch
+    public IEnumerable<string> CreationProblems(GraphResource resource) => ServiceRules.Problems(resource).Concat(resource.Type switch
     {
         ResourceTypes.Group => OfHostName(resource.Slot).Concat(OfGroup(resource)),
         ResourceTypes.Template => graph.GroupsOf(resource).SelectMany(group => OfInstanceType(group, resource)),
@@ -27,7 +27,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
         _ => [],
     });
 
-    public IEnumerable<string> AgainstDeleting(GraphResource resource)
+    public IEnumerable<string> DeletionProblems(GraphResource resource)
     {
         if (NetworkInterfaces.UserOf(resource, graph) is { } user) yield return $"DependencyViolation: {user} still uses it";
         if (resource.Type == ResourceTypes.Subnet && ServiceIn(resource) is { } running)
@@ -47,9 +47,9 @@ internal sealed partial class AccountRules(World world, Graph graph)
     }
 
     /// <summary>Returns an error if the resource's name must be unique in the account and another stack already uses it.</summary>
-    public IEnumerable<string> AgainstSharing(GraphResource resource)
+    public IEnumerable<string> NameConflicts(GraphResource resource)
     {
-        if (!ResourceTypes.NamedOnce.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
+        if (!ResourceTypes.UniquelyNamed.TryGetValue(resource.Type, out var input) || resource.Text(input) is not { } name) yield break;
         if (graph.OfType(resource.Type).Any(other => other.Text(input) == name && other.Stack != resource.Stack))
             yield return $"AlreadyExists: {name} already exists";
     }
@@ -84,7 +84,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
         foreach (var zone in zones.OfType<string>().Where(zone => !zone.StartsWith(graph.Region!, StringComparison.Ordinal)))
             yield return $"{Who(group)}: zone {zone} is not in region {graph.Region}";
 
-        var groups = graph.Around(group).OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
+        var groups = graph.StackContaining(group).OfType(ResourceTypes.Group).Append(group).DistinctBy(each => each.Urn).ToList();
         if (!_inventory.HasAddressesFor(groups.Where(each => each.Slot.Length > 0).Select(KeyOf)))
             yield return "no IP addresses are left, because removed slots keep their addresses; "
                 + "reuse the names of earlier node groups, or use another profile";
@@ -104,7 +104,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
     {
         if (!IPNetwork.TryParse(subnet.Text("cidrBlock"), out var block)) yield break;
 
-        var others = graph.Around(subnet).OfType(ResourceTypes.Subnet).Where(other => other.Urn != subnet.Urn);
+        var others = graph.StackContaining(subnet).OfType(ResourceTypes.Subnet).Where(other => other.Urn != subnet.Urn);
         if (others.Any(other => IPNetwork.TryParse(other.Text("cidrBlock"), out var theirs) && Overlap(block, theirs)))
             yield return $"InvalidSubnet.Conflict: The CIDR '{block}' conflicts with another subnet";
 
@@ -115,7 +115,7 @@ internal sealed partial class AccountRules(World world, Graph graph)
     {
         var present = _inventory.Volumes.Find(known => known.Group == KeyOf(volume) && known.Tags.ContainsKey(GraphResource.SlotTag));
         var size = present?.SizeGiB;
-        if (volume.Number("size") > size && world.Get<Troubles>().BeingModified.Contains(present!.Id))
+        if (volume.Number("size") > size && world.Get<InjectedEc2Faults>().BeingModified.Contains(present!.Id))
             yield return $"IncorrectModificationState: Volume {present.Id} cannot be modified in modification state OPTIMIZING";
         if (volume.Number("size") < size)
             yield return $"InvalidParameterValue: {volume.Name}: New size cannot be smaller than existing size ({size} GiB)";

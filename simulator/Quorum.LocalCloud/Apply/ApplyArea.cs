@@ -17,7 +17,7 @@ internal static class ApplyArea
         var inventory = new Inventory(world);
         world.Set(inventory);
         world.State.Add(inventory);
-        world.Set(new Troubles());
+        world.Set(new InjectedEc2Faults());
         world.Set(new SlotBoot(world));
         GroupInstances.GoOn(world, inventory);
         var balancers = new NetworkBalancers(world, inventory);

@@ -52,7 +52,7 @@ internal sealed class BalancerCalls(World world)
 
     private IEnumerable<object> ZonesOf(GraphResource balancer) =>
         from id in SubnetsOf(balancer)
-        select new { SubnetId = id, ZoneName = Graph.Around(balancer).ById(ResourceTypes.Subnet, id)?.Text("availabilityZone") };
+        select new { SubnetId = id, ZoneName = Graph.StackContaining(balancer).ById(ResourceTypes.Subnet, id)?.Text("availabilityZone") };
 
     private static IEnumerable<string> SubnetsOf(GraphResource balancer) =>
         AwsRequest.Items(balancer.Inputs["subnets"]).Select(id => $"{id}");

@@ -29,20 +29,20 @@ public sealed record Graph(JsonObject Config, IReadOnlyList<GraphResource> Resou
     /// Returns the graph of the stack that contains this resource. Resource IDs are unique only within a stack, because they are derived
     /// from the names in the Pulumi program.
     /// </summary>
-    internal Graph Around(GraphResource resource)
+    internal Graph StackContaining(GraphResource resource)
     {
         var stack = resource.Stack;
         return this with { Resources = [.. Resources.Where(each => each.Stack == stack)] };
     }
 
     internal GraphResource? TemplateOf(GraphResource group) =>
-        Around(group).ById(ResourceTypes.Template, group.TemplateId);
+        StackContaining(group).ById(ResourceTypes.Template, group.TemplateId);
 
     internal IEnumerable<GraphResource> GroupsOf(GraphResource template) =>
-        Around(template).OfType(ResourceTypes.Group).Where(group => $"{group.TemplateId}" == template.Id);
+        StackContaining(template).OfType(ResourceTypes.Group).Where(group => $"{group.TemplateId}" == template.Id);
 
     internal IEnumerable<GraphResource?> SubnetsOf(GraphResource group) =>
-        (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => Around(group).ById(ResourceTypes.Subnet, id));
+        (group.Inputs["vpcZoneIdentifiers"] as JsonArray ?? []).Select(id => StackContaining(group).ById(ResourceTypes.Subnet, id));
 
     /// <summary>Region from the configuration, e.g. <c>aws:region</c>.</summary>
     public string? Region => Config.FirstOrDefault(p => p.Key.EndsWith("region", StringComparison.Ordinal)).Value?.ToString();

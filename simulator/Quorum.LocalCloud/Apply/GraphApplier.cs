@@ -23,7 +23,7 @@ internal sealed class GraphApplier(World world, Graph graph)
     public void Check()
     {
         var rules = new AccountRules(world, graph);
-        var problems = _wanted.SelectMany(rules.AgainstMaking).Concat(Leaving.SelectMany(rules.AgainstDeleting)).Distinct().ToList();
+        var problems = _wanted.SelectMany(rules.CreationProblems).Concat(Leaving.SelectMany(rules.DeletionProblems)).Distinct().ToList();
         if (problems.Count > 0) throw new FormatException(string.Join("; ", problems));
     }
 

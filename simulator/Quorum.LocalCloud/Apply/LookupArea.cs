@@ -89,7 +89,7 @@ internal sealed class LookupArea(ResourceStore store)
     private object Table(GraphResource table) => new
     {
         routeTableId = table.Id,
-        associationSet = store.Graph.Around(table).OfType(Association)
+        associationSet = store.Graph.StackContaining(table).OfType(Association)
             .Where(each => each.Text("routeTableId") == table.Id)
             .Select(each => new { routeTableAssociationId = each.Id, routeTableId = table.Id, subnetId = each.Text("subnetId") }),
     };

@@ -34,17 +34,17 @@ internal sealed class Provider(World world, ResourceStore store)
         if (RefusesBalancers && resource.Type == ResourceTypes.Balancer)
             throw new RefusedException("OperationNotPermitted: This AWS account currently does not support creating load balancers.");
 
-        Require(resource, Rules.AgainstMaking(resource).Concat(Rules.AgainstSharing(resource)));
+        Require(resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
 
-        var hasRoom = resource.Type == ResourceTypes.Volume && Effects.SetFormerAside(resource);
+        var hasRoom = resource.Type == ResourceTypes.Volume && Effects.ReleaseUntaggedVolume(resource);
         if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
-        else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutAnother(resource);
+        else if (ResourceTypes.Nameless.Contains(resource.Type)) store.PutDuplicate(resource);
         else throw new RefusedException($"AlreadyExists: {resource.AwsName} already exists");
     }
 
     public void Update(GraphResource resource)
     {
-        Require(resource, Rules.AgainstMaking(resource));
+        Require(resource, Rules.CreationProblems(resource));
         if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
 
         // If the list of target groups is omitted, the provider leaves them attached. Only an empty list detaches them.
@@ -59,7 +59,7 @@ internal sealed class Provider(World world, ResourceStore store)
     {
         if (store.Find(asked.Urn) is not { } resource) return;
 
-        Require(resource, Rules.AgainstDeleting(resource));
+        Require(resource, Rules.DeletionProblems(resource));
         Remove(resource);
     }
 

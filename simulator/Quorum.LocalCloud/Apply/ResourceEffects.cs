@@ -59,9 +59,9 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
         ResourceTypes.Parameter => (world.Get<ParameterStore>().Value(resource.AwsName) ?? "") == ValueOf(resource),
         ResourceTypes.Group => inventory.InstanceOf(KeyOf(resource)) is { } instance
             ? instance.Slot.Length == 0 || GroupInstances.Registered(world, instance) is not null || IsFailing(instance)
-            : OpenSubnetOf(resource) is null || StartsNothing(resource),
+            : OpenSubnetOf(resource) is null || CannotLaunch(resource),
         ResourceTypes.Volume => Untagged(resource) is null,
-        GraphTopics.SubscriptionType => world.Get<TopicStore>().Keeps(GraphTopics.RecipientOf(resource)),
+        GraphTopics.SubscriptionType => world.Get<TopicStore>().IsStillSubscribed(GraphTopics.RecipientOf(resource)),
         _ => true,
     };
 
@@ -70,7 +70,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     /// named after the volume ID.
     /// </summary>
     /// <returns>False if the slot has no untagged volume.</returns>
-    public bool SetFormerAside(GraphResource volume)
+    public bool ReleaseUntaggedVolume(GraphResource volume)
     {
         if (Untagged(volume) is not { } former) return false;
 
@@ -85,7 +85,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
 
     private bool IsFailing(InventoryInstance instance) => world.Get<SlotBoot>().IsFailing(instance);
 
-    private bool StartsNothing(GraphResource group) =>
+    private bool CannotLaunch(GraphResource group) =>
         inventory.Groups.TryGetValue(KeyOf(group), out var known) && !GroupInstances.CanLaunch(world, inventory, known);
 
     private Site SiteOf(GraphResource resource) => inventory.SiteOf(resource.Stack);
@@ -112,7 +112,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
                 world.Get<TopicStore>().Replace(GraphTopics.Topics(graph), GraphTopics.Subscriptions(graph));
                 break;
             case "lb" or "autoscaling":
-                SiteOf(changed).Balancer = Balancer(graph.Around(changed));
+                SiteOf(changed).Balancer = Balancer(graph.StackContaining(changed));
                 inventory.Changed();
                 world.Get<NetworkBalancers>().Arrange();
                 break;
@@ -214,7 +214,7 @@ internal sealed class ResourceEffects(World world, Inventory inventory, Graph gr
     {
         const string notReachable = "10.0.0.4";
         var (slot, key, template) = (group.Slot, KeyOf(group), Started(group));
-        var clusterName = graph.Around(group).OfType(ResourceTypes.Cluster).ToList() is [var only]
+        var clusterName = graph.StackContaining(group).OfType(ResourceTypes.Cluster).ToList() is [var only]
             ? only.AwsName
             : group.Tags().GetValueOrDefault(GraphResource.ClusterTag, "default");
         inventory.Groups[key] = new(template.Id, template.Latest.Number)

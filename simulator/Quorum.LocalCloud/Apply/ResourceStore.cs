@@ -19,7 +19,7 @@ internal sealed class ResourceStore(World world) : IEntryPart
 
     public void Put(GraphResource resource) => Put(resource.Urn, resource);
 
-    public void PutAnother(GraphResource resource) =>
+    public void PutDuplicate(GraphResource resource) =>
         Put($"{resource.Urn} {_all.Count}", resource with { Id = $"{resource.Id}-{_all.Count}" });
 
     public void Remove(string urn)

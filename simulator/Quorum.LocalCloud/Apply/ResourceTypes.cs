@@ -37,7 +37,7 @@ internal static class ResourceTypes
     ];
 
     /// <summary>The resource types whose names are unique in an account and region, each mapped to the input that holds the name.</summary>
-    public static readonly Dictionary<string, string> NamedOnce = new()
+    public static readonly Dictionary<string, string> UniquelyNamed = new()
     {
         [Balancer] = "name",
         [Bucket] = "bucket",

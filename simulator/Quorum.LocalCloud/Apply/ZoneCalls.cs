@@ -65,7 +65,7 @@ internal sealed class ZoneCalls(World world)
     private XElement Records(AwsRequest call)
     {
         var zone = ZoneOf(call);
-        var stack = Account.Around(zone);
+        var stack = Account.StackContaining(zone);
         var declared = stack.OfType("aws:route53/record:Record").Where(record => record.Text("zoneId") == zone.Id);
 
         // In the simulator, the hosted zones of different stacks have the same ID, so list the slot records of all matching zones.

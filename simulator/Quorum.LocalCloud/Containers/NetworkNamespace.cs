@@ -19,7 +19,7 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
         try
         {
             var opened = new NetworkNamespace(File.OpenHandle(file));
-            opened.MakeSocket().Dispose();
+            opened.CreateSocket().Dispose();
             return opened;
         }
         catch (Exception refused) when (refused is IOException or UnauthorizedAccessException or SocketException)
@@ -31,7 +31,7 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
     /// <returns>Null if nothing listens at the address.</returns>
     public async Task<Stream?> TryDialAsync(IPEndPoint address, CancellationToken cancellation)
     {
-        var socket = MakeSocket();
+        var socket = CreateSocket();
         try
         {
             await socket.ConnectAsync(address, cancellation);
@@ -49,13 +49,13 @@ internal sealed class NetworkNamespace(SafeFileHandle network)
     /// Creates a socket in the containers' network namespace. A socket keeps the namespace of the thread that created it. A temporary
     /// thread is used so that no other code runs in that namespace.
     /// </summary>
-    private Socket MakeSocket()
+    private Socket CreateSocket()
     {
         var made = new TaskCompletionSource<Socket>();
-        new Thread(EnterAndMake).Start();
+        new Thread(EnterAndCreate).Start();
         return made.Task.GetAwaiter().GetResult();
 
-        void EnterAndMake()
+        void EnterAndCreate()
         {
             try
             {

@@ -46,7 +46,7 @@ internal static class RuntimeArea
 
     public static void Map(World world)
     {
-        var kept = world.Options.Runtime == "auto" ? KeptRuntime(world.Folder) : null;
+        var kept = world.Options.Runtime == "auto" ? ExistingRuntime(world.Folder) : null;
         var wanted = kept ?? world.Options.Runtime;
         var choice = wanted == Simulated
             ? Without(kept is null ? "as requested (LocalRuntime = simulated)" : "this cluster was created with simulated nodes")
@@ -69,7 +69,7 @@ internal static class RuntimeArea
     private static RuntimeChoice Without(string why) => new(Simulated, SimulatedBecause + why);
 
     /// <returns>The runtime that wrote the existing data, or null if no node has written data yet.</returns>
-    private static string? KeptRuntime(string folder)
+    private static string? ExistingRuntime(string folder)
     {
         var volumes = new DirectoryInfo(Path.Combine(folder, "volumes"));
         if (!volumes.Exists) return null;

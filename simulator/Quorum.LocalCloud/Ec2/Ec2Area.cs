@@ -25,9 +25,9 @@ internal static class Ec2Area
         {
             "TerminateInstances" => [.. r.Texts("InstanceId").Select(id => RightOn(id, r))],
             "GetConsoleOutput" => [RightOn(r.Text("InstanceId") ?? "", r)],
-            "DeleteVolume" => [volumes.RightOn(r.Text("VolumeId") ?? "", r)],
-            "CreateTags" or "DeleteTags" => [.. r.Texts("ResourceId").Select(id => volumes.RightOn(id, r))],
-            "DetachVolume" => [volumes.RightOn(r.Text("VolumeId") ?? "", r)],
+            "DeleteVolume" => [volumes.PermissionFor(r.Text("VolumeId") ?? "", r)],
+            "CreateTags" or "DeleteTags" => [.. r.Texts("ResourceId").Select(id => volumes.PermissionFor(id, r))],
+            "DetachVolume" => [volumes.PermissionFor(r.Text("VolumeId") ?? "", r)],
             _ => [new($"ec2:{r.Operation}", Right.Any)],
         });
         operations.Add(AwsXml.Ec2, "GetConsoleOutput", world.Get<SlotBoot>().GetConsoleOutput);
@@ -80,7 +80,8 @@ internal static class Ec2Area
             };
         });
 
-        Right RightOn(string instance, AwsRequest r) => inventory.RightOn(instance, r.Region, $"ec2:{r.Operation}", "aws:ResourceTag/");
+        Right RightOn(string instance, AwsRequest r) =>
+            inventory.PermissionOn(instance, r.Region, $"ec2:{r.Operation}", "aws:ResourceTag/");
 
         IEnumerable<InventoryInstance> Selected(AwsRequest r)
         {

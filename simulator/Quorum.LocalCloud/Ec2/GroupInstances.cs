@@ -113,7 +113,7 @@ internal static class GroupInstances
     public static string? TypeFor(World world, GroupTemplate group, TemplateVersion version, string zone)
     {
         IEnumerable<string> types = group.IsEmpty || group.LacksTargetGroup ? [] : group.Types ?? [version.Type];
-        return types.FirstOrDefault(type => !world.Get<Troubles>().WithoutCapacity.Contains((zone, type)));
+        return types.FirstOrDefault(type => !world.Get<InjectedEc2Faults>().WithoutCapacity.Contains((zone, type)));
     }
 
     /// <summary>The machine under the container instance is gone.</summary>

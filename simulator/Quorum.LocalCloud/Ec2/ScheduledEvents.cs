@@ -97,7 +97,7 @@ internal sealed class ScheduledEvents(World world, Inventory inventory) : IState
             {
                 instanceId = instance.Id,
                 availabilityZone = instance.Zone,
-                instanceStatus = new { status = world.Get<Troubles>().Impaired.Contains(instance.Id) ? "impaired" : "ok" },
+                instanceStatus = new { status = world.Get<InjectedEc2Faults>().Impaired.Contains(instance.Id) ? "impaired" : "ok" },
                 eventsSet = _byInstance.TryGetValue(instance.Id, out var retirement) ? new[] { Event(retirement) } : null,
             }),
         };

@@ -51,7 +51,7 @@ internal sealed class SlotBoot(World world)
 
     private string? WhyNot(InventoryInstance instance)
     {
-        var troubles = world.Get<Troubles>();
+        var troubles = world.Get<InjectedEc2Faults>();
         if (troubles.Boots.GetValueOrDefault(instance.Group)?.Invoke(instance) is { } why) return why;
 
         // A resource graph can define slots without any volumes.

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Ec2;
 /// <summary>Handles the EC2 calls that report a volume's status, and that tag, detach or delete a volume.</summary>
 internal sealed class VolumeCalls(World world, Inventory inventory)
 {
-    private Troubles Troubles => world.Get<Troubles>();
+    private InjectedEc2Faults Troubles => world.Get<InjectedEc2Faults>();
 
     public void Map(AwsOperations operations)
     {
@@ -20,7 +20,7 @@ internal sealed class VolumeCalls(World world, Inventory inventory)
     }
 
     /// <summary>Returns the IAM permission needed to change a volume, with the volume's tags as condition keys.</summary>
-    public Right RightOn(string id, AwsRequest request)
+    public Right PermissionFor(string id, AwsRequest request)
     {
         var tags = inventory.Volumes.Find(volume => volume.Id == id)?.Tags ?? [];
         return new(

@@ -8,7 +8,7 @@ namespace Quorum.LocalCloud.Ecr;
 /// <summary>Simulates image scanning by ECR (basic) or Amazon Inspector (enhanced). Neither mode finds real vulnerabilities.</summary>
 internal sealed class RegistryScanning(World world) : IStatePart
 {
-    private static readonly TimeSpan InspectorTakes = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan InspectorScanDuration = TimeSpan.FromSeconds(5);
     private bool _isEnhanced;
 
     public string Name => "scanning";
@@ -31,7 +31,7 @@ internal sealed class RegistryScanning(World world) : IStatePart
     {
         object[] none = [];
         if (!_isEnhanced) return new { imageScanCompletedAt = scan.At, findings = none, findingSeverityCounts = new { } };
-        return world.UtcNow - scan.At < InspectorTakes
+        return world.UtcNow - scan.At < InspectorScanDuration
             ? new { findings = none }
             : new { imageScanCompletedAt = scan.At, enhancedFindings = new[] { new { title = "An example", severity = "UNTRIAGED" } } };
     }

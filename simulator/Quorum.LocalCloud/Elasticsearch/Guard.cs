@@ -55,7 +55,7 @@ internal sealed class Guard(World world)
             throw Unauthorized($"unable to authenticate user [{sender.Name}] for REST request [{call.Path}]");
         if (user is not null && sender.MayRunAs(name)) return WithRoles(call, name, user.Roles) with { RunBy = sender.Name };
 
-        Authorization.RequireKnownRights(sender);
+        Authorization.RequireKnownPrivileges(sender);
         var action = route.Actions.FirstOrDefault() ?? $"{route}";
         throw Authorization.Denied(sender, action, $", because user [{sender.Name}] is unauthorized to run as [{name}]");
     }
@@ -94,7 +94,7 @@ internal sealed class Guard(World world)
     {
         var isElastic = name == SecurityDocuments.Elastic;
         var (away, user, cached) = world.Do(() =>
-            (SecurityDocuments.AreAway(call.Node.Cluster), SecurityDocuments.User(call.Node.Cluster, name), security.CachedElastic));
+            (SecurityDocuments.AreUnavailable(call.Node.Cluster), SecurityDocuments.User(call.Node.Cluster, name), security.CachedElastic));
         if (away && isElastic)
             throw new RestError(503, "status_exception", $"failed to retrieve password hash for reserved user [{name}]");
         if (away) return null;

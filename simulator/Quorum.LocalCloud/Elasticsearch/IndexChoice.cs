@@ -60,7 +60,7 @@ internal sealed class IndexChoice(RestCall call, Route route)
         if (call.Caller is not { } caller || route.Wildcards == Wildcards.All) return true;
         if (route.Actions.All(action => Privileges.IsOfCluster(action) || caller.May(action, name))) return true;
 
-        Authorization.RequireKnownRights(caller);
+        Authorization.RequireKnownPrivileges(caller);
         return false;
     }
 }

@@ -43,7 +43,7 @@ internal static partial class Mappings
 
     /// <summary>Adds the document's unmapped fields to the mapping.</summary>
     /// <returns>False if no field was added.</returns>
-    public static bool Learn(JsonObject mappings, JsonObject document)
+    public static bool AddDynamicFields(JsonObject mappings, JsonObject document)
     {
         if ($"{mappings["dynamic"] ?? true}" != "true" || $"{mappings["enabled"]}" == "false") return false;
 
@@ -60,7 +60,7 @@ internal static partial class Mappings
             }
 
             var isObject = field is not null && $"{field["type"] ?? "object"}" is "object" or "nested";
-            if (isObject && value is JsonObject inner) hasLearnt |= Learn(field!, inner);
+            if (isObject && value is JsonObject inner) hasLearnt |= AddDynamicFields(field!, inner);
         }
         return hasLearnt;
     }

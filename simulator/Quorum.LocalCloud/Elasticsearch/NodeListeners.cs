@@ -33,7 +33,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
     /// The size in bytes above which responses are compressed. A real node also compresses smaller responses, but that would only slow down
     /// the simulator.
     /// </summary>
-    private const int LeastCompressed = 2048;
+    private const int CompressionThreshold = 2048;
 
     private const int DefaultLevel = 3;
     private const string Gzip = "gzip";
@@ -154,7 +154,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             using var reader = new StreamReader(sent, Encoding.UTF8);
             var body = await reader.ReadToEndAsync(cancel.Token);
             // A stalled process does not respond, but the kernel still accepts connections.
-            while (node.Paused) await Task.Delay(PausedLook, world.Time, cancel.Token);
+            while (node.Paused) await Task.Delay(PausedPollInterval, world.Time, cancel.Token);
             var call = new RestCall(node, context.Request, body, cancel.Token);
             var reply = await rest.HandleAsync(call);
             if (!node.HttpOpen) { context.Abort(); return; }
@@ -177,7 +177,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
         }
     }
 
-    private static readonly TimeSpan PausedLook = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PausedPollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Returns true if the node compresses responses. With TLS, compression is off unless it is explicitly enabled.</summary>
     private bool Compresses(ElasticsearchNode node) =>
@@ -199,7 +199,7 @@ internal sealed class NodeListeners(World world, Rest rest, NodeSecurities secur
             ? (reply.Text is { Length: > 0 } ? "text/plain; charset=UTF-8" : "application/json", reply.Text ?? "")
             : ("application/json", reply.Json.ToJsonString(reply.Pretty ? Indented : Compact) + (reply.Pretty ? "\n" : ""));
         var bytes = Encoding.UTF8.GetBytes(text);
-        if (compresses && bytes.Length > LeastCompressed)
+        if (compresses && bytes.Length > CompressionThreshold)
         {
             bytes = Compressed(bytes);
             context.Response.Headers.ContentEncoding = Gzip;

@@ -46,7 +46,7 @@ internal static class OtherApis
     ];
 
     /// <summary>Returns true if the request matches the route but is meant for a different, unimplemented API.</summary>
-    public static bool Hides(RestCall call, Route route) =>
+    public static bool IsUnimplementedApi(RestCall call, Route route) =>
         Array.Exists(Lookalikes, other => other.Path != route.Path && other.Fits(call));
 
     public static bool HasParameter(string name) => Parameters.Contains(name);

@@ -23,19 +23,19 @@ public sealed partial class Rest
         new("POST", "/_aliases", ChangeAliases, ChangeAliasesAsync, "timeout"),
     ];
 
-    private static List<IndexState> Behind(ClusterState? state, string alias) =>
+    private static List<IndexState> IndicesWithAlias(ClusterState? state, string alias) =>
         state?.Indices.FindAll(index => index.Outline.Aliases.ContainsKey(alias)) ?? [];
 
     /// <summary>Returns true if an index, a data stream or an alias has this name.</summary>
     private static bool IsInUse(ClusterState? state, string name) =>
-        WriteIndex(state, name) is not null || Behind(state, name).Count > 0;
+        WriteIndex(state, name) is not null || IndicesWithAlias(state, name).Count > 0;
 
     private static JsonNode? AliasField(IndexOutline outline, string alias, string field) =>
         JsonNode.Parse(outline.Aliases[alias])![field];
 
     private static IndexState WriteIndexOfAlias(ClusterState state, string alias)
     {
-        var behind = Behind(state, alias);
+        var behind = IndicesWithAlias(state, alias);
         var named = behind.Find(index => $"{AliasField(index.Outline, alias, IsWriteIndex)}" == "true");
         if (named is not null) return named;
         if (behind is [var only] && AliasField(only.Outline, alias, IsWriteIndex) is null) return only;
@@ -50,7 +50,7 @@ public sealed partial class Rest
     private static void RequirePlainAlias(RestCall call, ClusterState state, string name)
     {
         string[] changing = ["filter", "index_routing", "search_routing"];
-        if (Behind(state, name).Exists(index => changing.Any(key => AliasField(index.Outline, name, key) is not null)))
+        if (IndicesWithAlias(state, name).Exists(index => changing.Any(key => AliasField(index.Outline, name, key) is not null)))
             throw RestError.NotModelled(call, "an alias with a filter or a routing");
     }
 
@@ -86,7 +86,7 @@ public sealed partial class Rest
 
     /// <param name="changed">The indices to be created or changed, by name.</param>
     /// <exception cref="RestError">The change would result in conflicting aliases.</exception>
-    private static void RequireFittingAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
+    private static void RequireConsistentAliases(ClusterState state, Dictionary<string, IndexOutline> changed)
     {
         var all = changed
             .UnionBy(state.Indices.Select(index => KeyValuePair.Create(index.Name, index.Outline)), i => i.Key)
@@ -121,7 +121,7 @@ public sealed partial class Rest
             missed = missing.Count;
             if (changed.Count == 0) throw MissingAliases(missing);
 
-            RequireFittingAliases(state, changed);
+            RequireConsistentAliases(state, changed);
             return model.PutOutlines(call.Node, changed);
         }
     }
@@ -167,7 +167,7 @@ public sealed partial class Rest
 
     private static void RefuseAlias(ClusterState state, string name)
     {
-        if (Behind(state, name) is []) return;
+        if (IndicesWithAlias(state, name) is []) return;
 
         throw RestError.Argument(
             $"The provided expression [{name}] matches an alias, specify the corresponding concrete indices instead.");

@@ -15,10 +15,10 @@ public sealed partial class Rest
 
     private Route[] ApiKeyRoutes =>
     [
-        new("GET", ApiKeyPath, $"{ApiKeyChoice.Actions}/get", FromState(ListApiKeys), "id name username owner"),
-        new("PUT|POST", ApiKeyPath, $"{ApiKeyChoice.Actions}/create", CreateApiKeyAsync, "refresh"),
-        new("PUT", $"{ApiKeyPath}/{{id}}", $"{ApiKeyChoice.Actions}/update", UpdateApiKeyAsync),
-        new("DELETE", ApiKeyPath, $"{ApiKeyChoice.Actions}/invalidate", InvalidateApiKeysAsync),
+        new("GET", ApiKeyPath, $"{ApiKeyFilter.Actions}/get", FromState(ListApiKeys), "id name username owner"),
+        new("PUT|POST", ApiKeyPath, $"{ApiKeyFilter.Actions}/create", CreateApiKeyAsync, "refresh"),
+        new("PUT", $"{ApiKeyPath}/{{id}}", $"{ApiKeyFilter.Actions}/update", UpdateApiKeyAsync),
+        new("DELETE", ApiKeyPath, $"{ApiKeyFilter.Actions}/invalidate", InvalidateApiKeysAsync),
     ];
 
     private static RestReply ListApiKeys(RestCall call, ClusterState state)
@@ -26,7 +26,7 @@ public sealed partial class Rest
         var caller = Known(call);
         RequireSecurityIndex(state);
 
-        var choice = ApiKeyChoice.Of(call);
+        var choice = ApiKeyFilter.Of(call);
         var keys = choice.From(ApiKeys.All(state), caller);
         var isUnknownId = choice.Ids is not null && keys.Count == 0;
         return RestReply.Of(new { api_keys = keys.Select(ShownApiKey) }, isUnknownId ? 404 : 200);
@@ -122,7 +122,7 @@ public sealed partial class Rest
     private Task<RestReply> InvalidateApiKeysAsync(RestCall call)
     {
         var caller = Known(call);
-        var choice = ApiKeyChoice.Of(call);
+        var choice = ApiKeyFilter.Of(call);
         if (choice.IsOfAll)
             throw RestError.Invalid(
                 "One of [api key id(s), api key name, username, realm name] must be specified if [owner] flag is false");

@@ -121,7 +121,7 @@ public sealed partial class Rest
                 if (old == name)
                     throw RestError.Argument(
                         "rollover target is a [concrete index] but one of [alias,data_stream] was expected");
-                return Behind(state, name) is []
+                return IndicesWithAlias(state, name) is []
                     ? AddBackingIndex(call, state, name)
                     : RollAliasOver(call, state, name);
             },

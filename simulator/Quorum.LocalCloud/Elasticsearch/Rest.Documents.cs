@@ -174,7 +174,7 @@ public sealed partial class Rest
 
     private static Write IntoAlias(RestCall call, Write write)
     {
-        if (call.Node.Cluster is not { } state || Behind(state, write.Index) is []) return write;
+        if (call.Node.Cluster is not { } state || IndicesWithAlias(state, write.Index) is []) return write;
 
         RequirePlainAlias(call, state, write.Index);
         return write with { Index = WriteIndexOfAlias(state, write.Index).Name };
@@ -306,7 +306,7 @@ public sealed partial class Rest
         var state = View(call.Node);
         var name = call["index"]!;
         RequirePlainAlias(call, state, name);
-        return state.Index(name) ?? Behind(state, name) switch
+        return state.Index(name) ?? IndicesWithAlias(state, name) switch
         {
             [] => throw RestError.IndexNotFound(name),
             [var only] => only,

@@ -12,7 +12,7 @@ public sealed partial class Rest
 {
     private const string CreationDate = "index.creation_date", ProvidedName = "index.provided_name";
 
-    private static readonly string[] ObeyedIndexSettings =
+    private static readonly string[] ModelledIndexSettings =
     [
         "index.number_of_shards",
         "index.number_of_replicas",
@@ -110,7 +110,7 @@ public sealed partial class Rest
 
     private static void RefuseNameOfAlias(ClusterState state, string name)
     {
-        if (Behind(state, name) is []) return;
+        if (IndicesWithAlias(state, name) is []) return;
 
         throw new RestError(
             400, "invalid_index_name_exception", $"Invalid index name [{name}], already exists as alias");
@@ -123,7 +123,7 @@ public sealed partial class Rest
         var settings = Definitions.SettingsFor(state, name);
         foreach (var (key, value) in given) settings[key] = value;
         var outline = NewOutline(state, name, request);
-        RequireFittingAliases(state, new() { [name] = outline });
+        RequireConsistentAliases(state, new() { [name] = outline });
         return CreateIndex(call, name, settings, outline);
     }
 
@@ -190,7 +190,7 @@ public sealed partial class Rest
     private static void CheckIndexSetting(RestCall call, string key, IndexState? open = null)
     {
         if (IsUnknownSetting(call, key)) throw RestError.Argument($"unknown setting [{key}] {NodeSettings.PleaseCheck}");
-        if (!Matches(ObeyedIndexSettings, key))
+        if (!Matches(ModelledIndexSettings, key))
             call.StoresOnly(Matches(["index.analysis.*"], key) ? "index.analysis" : $"the setting {key}");
         if (open is { Outline.IsClosed: false } && Vocabulary.CoreIndexSettings.Has(key)
             && !Vocabulary.DynamicSettings.Has(key))

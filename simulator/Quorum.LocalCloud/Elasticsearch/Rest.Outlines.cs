@@ -57,7 +57,7 @@ public sealed partial class Rest
     private void LearnFields(RestCall call, IndexState index, string source)
     {
         var mappings = Mappings.Parse(index.Outline.Mappings);
-        if (!Mappings.Learn(mappings, Mappings.Parse(source))) return;
+        if (!Mappings.AddDynamicFields(mappings, Mappings.Parse(source))) return;
 
         var learnt = index.Outline with { Mappings = mappings.ToJsonString() };
         model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [index.Name] = learnt });

@@ -39,11 +39,11 @@ public sealed partial class Rest
             throw RestError.Argument($"[{kind}] a new primary for {shard} loses data, and needs accept_data_loss");
 
         // The simulated master chooses the node itself. A real master allocates the shard to the requested node, and may move it later.
-        if (kind == EmptyPrimary) return () => model.GiveUp(call.Node, shard);
+        if (kind == EmptyPrimary) return () => model.AllocateEmptyPrimary(call.Node, shard);
 
         var stored = node.Volume.Find(index.Uuid, shard.Number) ?? throw RestError.Argument(
             $"No data for shard [{shard.Number}] of index [{index.Name}] found on node [{name}]");
-        return () => model.TakeOutdated(call.Node, shard, stored);
+        return () => model.AllocateStalePrimary(call.Node, shard, stored);
     }
 
     private static ElasticsearchNode DataNode(ClusterState state, string name) =>

@@ -93,8 +93,8 @@ public sealed partial class Rest
             kept = kept with { Streams = StreamsOf(snapshot, kept) };
             restored = [.. IndicesToRestore(call, state, json, content, kept).Select(change)];
             foreach (var same in restored.GroupBy(index => index.Name)) Check(call, state, [.. same]);
-            RequireFittingAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
-            var (asked, features) = AskedOf(snapshot, kept, call, json);
+            RequireConsistentAliases(state, restored.ToDictionary(index => index.Name, index => index.Outline!));
+            var (asked, features) = RequestedState(snapshot, kept, call, json);
             if (features.Contains(KibanaFeature))
             {
                 foreach (var index in state.Indices.Select(each => each.Name).Where(IsOfKibana).ToList()) model.DeleteIndex(master, index);
@@ -124,7 +124,8 @@ public sealed partial class Rest
     }
 
     // Unless the request lists feature states, restoring the global state also restores all feature states.
-    private static (SnapshotState State, string[] Features) AskedOf(Snapshot snapshot, SnapshotState kept, RestCall call, JsonObject json)
+    private static (SnapshotState State, string[] Features) RequestedState(
+        Snapshot snapshot, SnapshotState kept, RestCall call, JsonObject json)
     {
         var (global, named) = ((bool?)json["include_global_state"] == true, Names(json["feature_states"]) ?? "");
         if (global && kept.Global is null)

@@ -202,7 +202,7 @@ public sealed partial class Rest
 
     private static void RequireSecurityIndex(ClusterState state)
     {
-        if (SecurityDocuments.AreAway(state))
+        if (SecurityDocuments.AreUnavailable(state))
             throw new RestError(
                 503, "unavailable_shards_exception",
                 $"at least one primary shard for the index [{SecurityDocuments.Index}] is unavailable");

@@ -10,7 +10,7 @@ public sealed partial class Rest
     internal static readonly TimeSpan SnapshotDuration = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan SnapshotLimit = TimeSpan.FromMinutes(1);
 
-    private const int MostMetadataBytes = 1024, PlaceDigits = 15;
+    private const int MostMetadataBytes = 1024, SortKeyDigits = 15;
     private static readonly ElasticsearchVersion FirstWithoutIndexNames = new(8, 3, 0);
 
     /// <summary>The features whose state a simulated snapshot can contain.</summary>
@@ -106,7 +106,7 @@ public sealed partial class Rest
         {
             if (call.Query("after") is not null) throw RestError.Invalid("can't use after and from_sort_value simultaneously");
             if (isDescending) throw RestError.NotModelled(call, "from_sort_value with order=desc");
-            found.RemoveAll(each => string.CompareOrdinal(each.Place, from.PadLeft(PlaceDigits, '0')) < 0);
+            found.RemoveAll(each => string.CompareOrdinal(each.Place, from.PadLeft(SortKeyDigits, '0')) < 0);
         }
 
         MostSnapshotsRead = Math.Max(MostSnapshotsRead, found.Count);
@@ -287,7 +287,7 @@ public sealed partial class Rest
         {
             Metadata = request?["metadata"]?.ToJsonString(),
             Global = withGlobal ? kept.Global : null,
-            Security = Saves(SecurityFeature) && !SecurityDocuments.AreAway(state) ? kept.Security : null,
+            Security = Saves(SecurityFeature) && !SecurityDocuments.AreUnavailable(state) ? kept.Security : null,
             Streams = [.. streams],
             Lacking = missing.ToDictionary(
                 index => index.Name, index => index.Shards.Where(shard => !shard.Primary.Active).Select(shard => shard.Number).ToArray()),

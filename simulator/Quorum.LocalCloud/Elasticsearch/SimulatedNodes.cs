@@ -206,7 +206,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     /// <summary>Ends a task whose volume is impaired, or that has too little memory.</summary>
     private bool FailsAtOnce(TaskLaunch launch, ITaskEvents events)
     {
-        var troubles = _world.Find<Ec2.Troubles>();
+        var troubles = _world.Find<Ec2.InjectedEc2Faults>();
         var isImpaired = troubles?.Impaired.Contains(launch.VolumeId) == true;
         if (!isImpaired && !(launch.MemoryMiB < troubles?.NeededMemory.GetValueOrDefault(launch.Slot))) return false;
 

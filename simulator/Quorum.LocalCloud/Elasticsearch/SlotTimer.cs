@@ -85,7 +85,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
         OfCluster("ShardsPerNode", (health.Active + health.Unassigned) / Math.Max(1, health.DataNodes));
 
         TimeSpan? AgeOf(string repository) => world.Queue.Now - state.Repositories.GetValueOrDefault(repository)?.Snapshots
-            .Where(snapshot => IsAskedFor(snapshot, reportsMinutes ? $"{repository}-" : "quorum-nightly"))
+            .Where(snapshot => CountsForSnapshotAge(snapshot, reportsMinutes ? $"{repository}-" : "quorum-nightly"))
             .Max(snapshot => snapshot.EndedAt);
 
         void OfCluster(string metric, double value) => Put(Alarm.MetricKey("Quorum", metric, [("Cluster", instance.Cluster)]), value);
@@ -96,7 +96,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     private bool CannotReadItsVolume(InventoryInstance instance)
     {
         var volume = world.Get<Inventory>().Volumes.Find(each => each.Group == instance.Group);
-        return world.Get<SlotBoot>().IsFailing(instance) || world.Get<Troubles>().Impaired.Contains(volume?.Id ?? "");
+        return world.Get<SlotBoot>().IsFailing(instance) || world.Get<InjectedEc2Faults>().Impaired.Contains(volume?.Id ?? "");
     }
 
     /// <summary>
@@ -104,7 +104,7 @@ internal sealed class SlotTimer(World world, SimulatedNodes nodes)
     /// of the entire cluster.
     /// </summary>
     /// <param name="policies">The name prefix of the SLM policies whose snapshots count.</param>
-    private static bool IsAskedFor(Snapshot snapshot, string policies)
+    private static bool CountsForSnapshotAge(Snapshot snapshot, string policies)
     {
         string[] scratch = ["quorum-drill-", "quorum-refill-", "quorum-before-restore-"];
         return snapshot.Policy?.StartsWith(policies, StringComparison.Ordinal) != false && Begins("quorum-") && !scratch.Any(Begins);

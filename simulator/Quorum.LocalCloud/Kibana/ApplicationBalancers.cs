@@ -17,7 +17,7 @@ namespace Quorum.LocalCloud.Kibana;
 /// </summary>
 internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAsyncDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), AnswerLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2), ResponseTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly Health Healthy = new("healthy", null, null);
     private static readonly Health Initial = new("initial", "Elb.InitialHealthChecking", "Initial health checks in progress");
@@ -189,7 +189,7 @@ internal sealed class ApplicationBalancers(World world) : IServiceBalancers, IAs
             AllowAutoRedirect = false,
             ConnectCallback = async (_, cancellation) => await ConnectAsync(target, cancellation),
         };
-        using var http = new HttpClient(handler) { Timeout = world.Options.Machine is null ? AnswerLimit : Timeout.InfiniteTimeSpan };
+        using var http = new HttpClient(handler) { Timeout = world.Options.Machine is null ? ResponseTimeout : Timeout.InfiniteTimeSpan };
         try
         {
             using var answer = await http.GetAsync($"http://{target.Address}:{target.Port}{group.CheckPath}", _stop.Token);

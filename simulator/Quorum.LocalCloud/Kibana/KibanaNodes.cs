@@ -17,7 +17,7 @@ namespace Quorum.LocalCloud.Kibana;
 /// </summary>
 internal sealed class KibanaNodes : IDisposable
 {
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HttpClient _http;
     private readonly Uri[] _hosts;
@@ -39,7 +39,7 @@ internal sealed class KibanaNodes : IDisposable
             ConnectCallback = async (to, cancellation) => await world.Get<PrivateNetwork>().ConnectAsync(
                 new(IPAddress.Parse(Resolve(to.DnsEndPoint.Host)), to.DnsEndPoint.Port), cancellation),
         };
-        _http = new(handler) { Timeout = world.Options.Machine is null ? AnswerLimit : Timeout.InfiniteTimeSpan };
+        _http = new(handler) { Timeout = world.Options.Machine is null ? ResponseTimeout : Timeout.InfiniteTimeSpan };
 
         string Resolve(string host) =>
             world.Do(() => KnownNames().FirstOrDefault(node => node.Name == host).Address)
@@ -56,7 +56,7 @@ internal sealed class KibanaNodes : IDisposable
     /// <returns>The reason why Kibana is unavailable, or null if Kibana is available.</returns>
     public async Task<string?> ProblemAsync(CancellationToken cancellation)
     {
-        var (status, answer) = await AskAsync(HttpMethod.Get, "/_nodes?filter_path=nodes.*.version,nodes.*.name", _token, cancellation);
+        var (status, answer) = await SendAsync(HttpMethod.Get, "/_nodes?filter_path=nodes.*.version,nodes.*.name", _token, cancellation);
         if (status != HttpStatusCode.OK) return $"Unable to retrieve version information from Elasticsearch nodes. {Reason(answer)}";
         var unfit = from node in answer["nodes"]!.AsObject()
                     let version = Version.Parse($"{node.Value!["version"]}")
@@ -64,7 +64,7 @@ internal sealed class KibanaNodes : IDisposable
                     select $"v{version} @ {node.Value!["name"]}";
         if (string.Join(", ", unfit) is { Length: > 0 } nodes) return $"Kibana v{Version} is incompatible with these nodes: {nodes}";
         if (_isMigrated) return null;
-        (status, answer) = await AskAsync(HttpMethod.Put, $"/.kibana_{Version}_001", _token, cancellation);
+        (status, answer) = await SendAsync(HttpMethod.Put, $"/.kibana_{Version}_001", _token, cancellation);
         _isMigrated = status == HttpStatusCode.OK || $"{answer["error"]?["type"]}" == "resource_already_exists_exception";
         return _isMigrated ? null : $"The saved objects cannot be migrated. {Reason(answer)}";
     }
@@ -74,7 +74,7 @@ internal sealed class KibanaNodes : IDisposable
     /// rejects every login.
     /// </summary>
     /// <returns>The last response, or status 503 if no node responds.</returns>
-    public async Task<(HttpStatusCode Status, JsonNode Answer)> AskAsync(
+    public async Task<(HttpStatusCode Status, JsonNode Answer)> SendAsync(
         HttpMethod method, string path, AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
         var why = "no Elasticsearch hosts are configured";

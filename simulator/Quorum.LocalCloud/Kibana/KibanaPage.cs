@@ -55,7 +55,7 @@ internal sealed class KibanaPage(KibanaNodes nodes)
     {
         var pair = Encoding.UTF8.GetBytes($"{form["username"]}:{form["password"]}");
         var login = new AuthenticationHeaderValue("Basic", Convert.ToBase64String(pair));
-        var (status, rights) = await nodes.AskAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
+        var (status, rights) = await nodes.SendAsync(HttpMethod.Get, "/_security/user/_privileges", login, cancellation);
         if (status != HttpStatusCode.OK) return (status, $"<p>The login failed: {Text(KibanaNodes.Reason(rights))}</p>{Form}");
         var granted = rights["applications"]!.AsArray().Where(each => $"{each!["application"]}" is "*" or "kibana-.kibana")
             .SelectMany(each => each!["privileges"]!.AsArray().GetValues<string>());
@@ -66,7 +66,7 @@ internal sealed class KibanaPage(KibanaNodes nodes)
 
     private async Task<(HttpStatusCode, string)> DiscoverAsync(AuthenticationHeaderValue? login, CancellationToken cancellation)
     {
-        var (status, found) = await nodes.AskAsync(HttpMethod.Get, "/_search", login, cancellation);
+        var (status, found) = await nodes.SendAsync(HttpMethod.Get, "/_search", login, cancellation);
         if (status != HttpStatusCode.OK) return (status, $"<p>The search failed: {Text(KibanaNodes.Reason(found))}</p>");
         var rows = found["hits"]!["hits"]!.AsArray().Select(hit => Row(hit!["_index"], hit["_id"], hit["_source"]?.ToJsonString()));
         return (status, $"""

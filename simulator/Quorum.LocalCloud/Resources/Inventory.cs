@@ -203,7 +203,7 @@ public sealed class Inventory(World world) : IStatePart
 
     /// <summary>Returns the IAM permission required for an action on an instance, with the instance's tags as condition keys.</summary>
     /// <param name="tagKey">Prefix of the tags' condition keys, e.g. <c>aws:ResourceTag/</c>.</param>
-    public Right RightOn(string instanceId, string region, string action, string tagKey)
+    public Right PermissionOn(string instanceId, string region, string action, string tagKey)
     {
         var tags = Instances.Find(instance => instance.Id == instanceId)?.Tags ?? [];
         return new Right(

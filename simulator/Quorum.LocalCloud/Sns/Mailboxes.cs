@@ -18,11 +18,11 @@ internal static class Mailboxes
         }
 
         var folder = Directory.CreateDirectory(Path.Combine(world.Folder, Folder)).FullName;
-        var name = string.Concat(to.Endpoint.Take(LongestName).Select(InAFileName));
+        var name = string.Concat(to.Endpoint.Take(LongestName).Select(ToFileNameCharacter));
         var mail = $"To: {to.Endpoint}\nDate: {world.UtcNow:R}\nSubject: {subject}\n\n{text}\n\n";
         File.AppendAllText(Path.Combine(folder, $"{name}.txt"), mail);
     }
 
-    private static char InAFileName(char letter) =>
+    private static char ToFileNameCharacter(char letter) =>
         char.IsAsciiLetterOrDigit(letter) || letter is '@' or '.' or '+' or '-' ? letter : '_';
 }

@@ -40,7 +40,7 @@ internal sealed class TopicStore(World world) : IStatePart
     }
 
     /// <summary>Returns false if the recipient's topic exists but the subscription has expired or was removed.</summary>
-    public bool Keeps(Recipient recipient) =>
+    public bool IsStillSubscribed(Recipient recipient) =>
         Find(recipient.Topic) is null || _subscriptions.Exists(each => each.To == recipient && !HasExpired(each));
 
     /// <returns>False if the token is invalid, has expired or has already been used.</returns>

@@ -18,7 +18,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
     /// The SSM agent pauses after each message, which limits a session to 1 MB per second. Timers are too coarse for such short pauses, so
     /// the simulator combines several into one.
     /// </summary>
-    private static readonly TimeSpan MessageTakes = TimeSpan.FromMilliseconds(1), ShortestPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PausePerMessage = TimeSpan.FromMilliseconds(1), ShortestPause = TimeSpan.FromMilliseconds(20);
 
     private readonly SemaphoreSlim _sending = new(1), _streaming = new(1);
     private readonly Stopwatch _clock = Stopwatch.StartNew();
@@ -111,7 +111,7 @@ internal sealed class DataChannel(WebSocket socket, PortSession session)
                 session.Touch();
                 await SendAsync(new(ChannelMessage.Output, _sent++, kind, payload, Guid.NewGuid()));
                 var now = _clock.Elapsed;
-                _busyUntil = (_busyUntil > now ? _busyUntil : now) + MessageTakes;
+                _busyUntil = (_busyUntil > now ? _busyUntil : now) + PausePerMessage;
                 if (_busyUntil - now >= ShortestPause) await Task.Delay(_busyUntil - now);
             }
         }

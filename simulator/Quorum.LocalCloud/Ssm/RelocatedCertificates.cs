@@ -20,7 +20,7 @@ internal static class RelocatedCertificates
         {
             try
             {
-                var signed = authorities.Select(authority => SignedAgain(store.Plain(parameter), store.Plain(authority), relocation));
+                var signed = authorities.Select(authority => Reissue(store.Plain(parameter), store.Plain(authority), relocation));
                 if (signed.OfType<string>().FirstOrDefault() is { } pem) store.Put(parameter with { Kept = pem });
             }
             catch (Exception e) when (e is CryptographicException or InvalidOperationException)
@@ -31,7 +31,7 @@ internal static class RelocatedCertificates
     });
 
     /// <returns>The reissued certificate, or null if a different CA issued the original.</returns>
-    private static string? SignedAgain(string certificatePem, string authorityPem, Relocation relocation)
+    private static string? Reissue(string certificatePem, string authorityPem, Relocation relocation)
     {
         using var certificate = X509Certificate2.CreateFromPem(certificatePem);
         using var authority = X509Certificate2.CreateFromPem(authorityPem, authorityPem);

@@ -44,7 +44,7 @@ internal sealed record PortSession(string Id, string Owner, string Target, Dicti
 internal sealed class SessionArea(World world)
 {
     private const int StartsPerSecond = 3;
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1), LookEvery = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1), PollInterval = TimeSpan.FromMilliseconds(250);
     private readonly ConcurrentDictionary<string, PortSession> _sessions = [];
     private readonly Queue<DateTimeOffset> _starts = [];
 
@@ -140,6 +140,6 @@ internal sealed class SessionArea(World world)
     private void Watch(PortSession session)
     {
         if (session.Idle >= IdleLimit || ManagedInstances.Find(world, session.Target) is null) session.End();
-        else if (!session.Ended.IsCancellationRequested) world.Queue.After(LookEvery, () => Watch(session));
+        else if (!session.Ended.IsCancellationRequested) world.Queue.After(PollInterval, () => Watch(session));
     }
 }

@@ -27,7 +27,7 @@ internal static class SsmRights
         [
             new("ssm:SendCommand", Document(request.Region, request.Text("DocumentName") ?? "")),
             .. request.Texts("InstanceIds").Select(id =>
-                request.World.Get<Inventory>().RightOn(id, request.Region, "ssm:SendCommand", "ssm:resourceTag/")),
+                request.World.Get<Inventory>().PermissionOn(id, request.Region, "ssm:SendCommand", "ssm:resourceTag/")),
         ],
         "StartSession" => StartSession(request),
         "TerminateSession" or "ResumeSession" => [OnSession(request, request.Text("SessionId") ?? "")],
@@ -43,7 +43,7 @@ internal static class SsmRights
     private static Right[] StartSession(AwsRequest request)
     {
         const string action = "ssm:StartSession";
-        var target = request.World.Get<Inventory>().RightOn(request.Text("Target") ?? "", request.Region, action, "ssm:resourceTag/");
+        var target = request.World.Get<Inventory>().PermissionOn(request.Text("Target") ?? "", request.Region, action, "ssm:resourceTag/");
         var context = new Dictionary<string, string>(target.Context) { ["ssm:SessionDocumentAccessCheck"] = "true" };
         return [target with { Context = context }, new(action, Document(request.Region, request.Text("DocumentName") ?? ShellDocument))];
     }

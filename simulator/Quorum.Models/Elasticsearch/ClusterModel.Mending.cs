@@ -4,7 +4,7 @@ namespace Quorum.Models.Elasticsearch;
 public sealed partial class ClusterModel
 {
     /// <summary>Marks a stale copy as the shard's only in-sync copy. The writes that the copy missed are lost.</summary>
-    public UpdateOutcome TakeOutdated(ElasticsearchNode via, ShardGroup shard, StoredCopy outdated) =>
+    public UpdateOutcome AllocateStalePrimary(ElasticsearchNode via, ShardGroup shard, StoredCopy outdated) =>
         Update(via, reroute: true, change: _ =>
         {
             outdated.AllocationId = ++_allocationIds;

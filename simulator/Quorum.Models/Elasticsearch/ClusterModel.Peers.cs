@@ -12,7 +12,7 @@ public sealed partial class ClusterModel
             foreach (var peer in _nodes)
             {
                 if (!peer.Roles.IsMasterEligible() || peer.Start.ClusterName != node.Start.ClusterName) continue;
-                if (!Reach(node, peer) || found.Contains(peer) || !TellsOf(found[i], peer)) continue;
+                if (!Reach(node, peer) || found.Contains(peer) || !ReportsPeer(found[i], peer)) continue;
                 if (peer == wanted) return true;
                 found.Add(peer);
             }
@@ -20,7 +20,7 @@ public sealed partial class ClusterModel
     }
 
     // A node that has joined a cluster reports only its master. Any other node reports the peers that it probes or is probed by.
-    private static bool TellsOf(ElasticsearchNode node, ElasticsearchNode peer) => node.Joined
+    private static bool ReportsPeer(ElasticsearchNode node, ElasticsearchNode peer) => node.Joined
         ? node.Cluster!.Master == peer
         : Probes(node, peer) || (node.Roles.IsMasterEligible() && !peer.Joined && Probes(peer, node));
 

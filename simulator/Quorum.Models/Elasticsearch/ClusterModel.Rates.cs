@@ -24,7 +24,7 @@ public sealed partial class ClusterModel
 
     private readonly List<Transfer> _transfers = [];
 
-    private static ElasticsearchNode[] EndsOf(ShardCopy copy) =>
+    private static ElasticsearchNode[] RecoveryNodesOf(ShardCopy copy) =>
         copy.RecoverySource is { } source ? [source, copy.Target ?? copy.Node!] : [copy.Node!];
 
     public double RateOf(ElasticsearchNode node) => Math.Min(ConfiguredRateOf(node), node.Volume.BytesPerSecond);
@@ -49,11 +49,11 @@ public sealed partial class ClusterModel
         _transfers.RemoveAll(each => each.Copy.Transfer != each || each.Copy.RecoveryEnds <= Now || Recovered(each.Copy) >= 1);
         if (_transfers.Count == 0) return;
 
-        var sharing = _transfers.SelectMany(each => EndsOf(each.Copy)).CountBy(node => node).ToDictionary();
+        var sharing = _transfers.SelectMany(each => RecoveryNodesOf(each.Copy)).CountBy(node => node).ToDictionary();
         foreach (var transfer in _transfers)
         {
             var copy = transfer.Copy;
-            var rate = EndsOf(copy).Min(node => RateOf(node) / sharing[node]);
+            var rate = RecoveryNodesOf(copy).Min(node => RateOf(node) / sharing[node]);
             if (rate == transfer.Rate) continue;
 
             var left = (copy.RecoveryEnds - Now) * (transfer.Rate / rate) + TimeSpan.FromTicks(1);

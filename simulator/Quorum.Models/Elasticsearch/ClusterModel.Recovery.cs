@@ -68,7 +68,7 @@ public sealed partial class ClusterModel
         var isRestored = copy is { Recovery: RecoveryKind.EmptyStore, Group.Index.RestoredFrom: not null };
         var bytes = isRestored ? copy.Group.Bytes : copy.FileRecovery ? from!.Bytes : 0;
         var operations = from is null || copy.FileRecovery ? 0 : Math.Max(0, from.Operations - to.Operations);
-        var rate = bytes == 0 ? 1 : EndsOf(copy).Min(RateOf);
+        var rate = bytes == 0 ? 1 : RecoveryNodesOf(copy).Min(RateOf);
         var duration = _random.Between(Options.RecoveryBaseMin, Options.RecoveryBaseMax)
             + TimeSpan.FromSeconds(bytes / rate)
             + TimeSpan.FromSeconds((double)operations / Options.RecoveryOperationsPerSecond);

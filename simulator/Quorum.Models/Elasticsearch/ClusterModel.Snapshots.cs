@@ -42,7 +42,7 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>Discards the data of a shard that has no primary, so that an empty primary can be allocated.</summary>
-    public UpdateOutcome GiveUp(ElasticsearchNode via, ShardGroup shard) => Update(via, reroute: true, change: state =>
+    public UpdateOutcome AllocateEmptyPrimary(ElasticsearchNode via, ShardGroup shard) => Update(via, reroute: true, change: state =>
     {
         foreach (var node in state.Nodes) node.Volume.Remove(shard.Index.Uuid, shard.Number);
         shard.InSync.Clear();

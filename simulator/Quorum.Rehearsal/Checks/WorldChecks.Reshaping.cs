@@ -58,7 +58,7 @@ internal sealed partial class WorldChecks
     /// <summary>
     /// Returns whether the operator must restore this slot, because it has the only copy of a shard or the cluster has no master.
     /// </summary>
-    public bool CannotDoWithout(int slot) => HasOnlyCopy(slot) || _world.Search.Cluster?.Master is null;
+    public bool MustRestoreSlot(int slot) => HasOnlyCopy(slot) || _world.Search.Cluster?.Master is null;
 
     public void Reported(ReshapeResult result, Shape shape)
     {
@@ -81,7 +81,7 @@ internal sealed partial class WorldChecks
     }
 
     /// <summary>Checks the stop of a running node that is being removed, or restarted with its declared roles.</summary>
-    private void GivingUp(int slot, ElasticsearchNode node, ClusterState state, LockOwner owner)
+    private void CheckReshapingStop(int slot, ElasticsearchNode node, ClusterState state, LockOwner owner)
     {
         var leaves = _leaving.Contains(slot);
         if (IsExcused() || _world.Queue.Now - node.StartedAt <= Blind) return;

@@ -18,7 +18,7 @@ internal sealed partial class WorldChecks
 
     private bool CanBeUnfit => _trouble.Hits[(int)FaultKind.CannotTakeShards] > 0;
 
-    private void NoteWhatItHolds(int slot, ElasticsearchNode node, ClusterState state)
+    private void RecordFilteredCopies(int slot, ElasticsearchNode node, ClusterState state)
     {
         var filtered = Groups(state).Where(group => group.Index.Settings.ContainsKey(SimWorld.BarredBox));
         if (!_trouble.IsBarred(node) && filtered.Any(group => group.Copies.Exists(copy => copy.Node == node)))
@@ -30,7 +30,7 @@ internal sealed partial class WorldChecks
     /// Returns whether restarting this node may restore missing copies. This applies to a node that cannot hold its shards, and to every
     /// node during a rollback while such a node is running.
     /// </summary>
-    private bool MayCure(ElasticsearchNode node) => CanBeUnfit
+    private bool RestartMayRestoreCopies(ElasticsearchNode node) => CanBeUnfit
         && (_trouble.IsUnfit(node)
             || (_world.Store.Record?.Direction == RollDirection.Back && _world.Nodes.Current.Any(_trouble.IsUnfit)));
 

@@ -121,7 +121,7 @@ internal sealed partial class WorldChecks
         if (!service.Tasks.Any(task => task is { Live: true, LastStatus: EcsTaskStatus.Running })) return;
         Stops++;
         NoteCheck(slot, node, owner, state);
-        if (_world.Scenario.Reshaping is not null) GivingUp(slot, node, state, owner);
+        if (_world.Scenario.Reshaping is not null) CheckReshapingStop(slot, node, state, owner);
         if (_leaving.Contains(slot)) return;
         // One that came back a moment ago may not have been seen yet.
         var canBeKnown = _world.Queue.Now - node.StartedAt > Blind;
@@ -142,7 +142,7 @@ internal sealed partial class WorldChecks
             Drained(name, node, state);
         }
         _stoppedByUs[slot] = _world.Queue.Now;
-        NoteWhatItHolds(slot, node, state);
+        RecordFilteredCopies(slot, node, state);
     }
 
     /// <summary>The roll ends a slot's instance.</summary>
@@ -239,7 +239,8 @@ internal sealed partial class WorldChecks
     private void Copies(int slot, string name, ElasticsearchNode node, ClusterState state, bool isFirstOfASet)
     {
         // Without a version change every copy is back before the next set begins.
-        var mustBeWhole = isFirstOfASet && !_world.Scenario.IsVersionChange && !_world.Nodes.IsBesideItsVolume(slot) && !MayCure(node);
+        var mustBeWhole = isFirstOfASet && !_world.Scenario.IsVersionChange && !_world.Nodes.IsBesideItsVolume(slot)
+            && !RestartMayRestoreCopies(node);
         foreach (var group in Groups(state))
         {
             if (IsNewerThanTheCheck(group, node.Id)) continue;

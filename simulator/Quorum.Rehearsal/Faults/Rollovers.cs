@@ -19,16 +19,16 @@ internal sealed class Rollovers(SimWorld world, bool hasLifecycle)
     {
         if (world.Search.Cluster is not { Master: { } master } state || _action is { IsDone: false }) return;
 
-        var former = _written;
+        var previous = _written;
         if (world.Search.CreateIndex(master, $"{Prefix}{++_generation}", shards: 2) is not { } created) return;
 
         _written = created;
         world.Trace?.Line($"background load: rollover to {created.Name}");
-        var expired = state.Indices.Where(index => index.Name.Contains(Prefix, StringComparison.Ordinal)).Except([former, created]);
+        var expired = state.Indices.Where(index => index.Name.Contains(Prefix, StringComparison.Ordinal)).Except([previous, created]);
         foreach (var index in expired.ToList()) world.Search.DeleteIndex(master, index!.Name);
 
         // ILM waits until every copy has started before it shrinks, downsamples or merges an index.
-        if (hasLifecycle && former is not null && former.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count)) Age(former);
+        if (hasLifecycle && previous is not null && previous.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count)) Age(previous);
     }
 
     private void Age(IndexState index)

@@ -12,7 +12,7 @@ internal sealed partial class Troubles
     /// <summary>
     /// Returns the node outside the cluster that receives the current request, or null if the fault does not affect this request.
     /// </summary>
-    public ElasticsearchNode? AskedOutsider(FaultKind kind) =>
+    public ElasticsearchNode? QueriedOutsider(FaultKind kind) =>
         _active[(int)kind] is [var fault, ..] && _world.Nodes.Current[fault.Slot] is { HttpOpen: true, Paused: false, Cluster: null } node
         && Strikes(kind)
             ? node
@@ -27,7 +27,7 @@ internal sealed partial class Troubles
         return Disturb();
     }
 
-    private void GiveOwnStateBack(int slot)
+    private void RestoreOwnState(int slot)
     {
         if (!_ownStates.Remove(slot, out var own)) return;
         var volume = _world.Nodes.Volumes[slot];

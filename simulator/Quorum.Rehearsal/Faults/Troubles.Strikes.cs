@@ -70,8 +70,8 @@ internal sealed partial class Troubles
             case FaultKind.BlackHole: Cut([slot], false); break;
             case FaultKind.JvmStall: Stall(slot, false); break;
             case FaultKind.HealthCheckFlap: _world.Nodes.Health(slot, true); break;
-            case FaultKind.NotJoined or FaultKind.NotJoinedWith401: GiveOwnStateBack(slot); break;
-            case FaultKind.CannotTakeShards: MakeFit(); break;
+            case FaultKind.NotJoined or FaultKind.NotJoinedWith401: RestoreOwnState(slot); break;
+            case FaultKind.CannotTakeShards: RepairUnfitNodes(); break;
             case FaultKind.DiskOverWatermark: Fill(slot, 0); break;
             case FaultKind.PendingTasks: Pend(0); break;
             case FaultKind.ForeignSetting or FaultKind.ForeignExclusion or FaultKind.ForeignRecord: Tidy(); break;

@@ -32,14 +32,14 @@ internal sealed partial class Troubles
     /// Repairs the fault as an operator would: copies the word list to the running nodes, changes the indices' allocation filter and
     /// retries failed allocations.
     /// </summary>
-    private void MakeFit()
+    private void RepairUnfitNodes()
     {
         _files.Add(SimWorld.WordList);
         _files = [];
         Disturb();
         if (_world.Search.Cluster is not { Master: { } master } state || _world.Search.RetryFailed(master) != UpdateOutcome.Done)
         {
-            _world.Queue.After(TidyAgain, MakeFit);
+            _world.Queue.After(TidyAgain, RepairUnfitNodes);
             return;
         }
         var filter = new Dictionary<string, string?> { [SimWorld.BarredBox] = $"{++_barredBox}" };

@@ -21,7 +21,7 @@ internal sealed record Hooks
     public Func<Dictionary<string, WorkDone>, Dictionary<string, WorkDone>> WorkDone { get; init; } = seen => seen;
 
     /// <summary>Why answers make no observation; null when they do.</summary>
-    public Func<ClusterAnswers, string?> Disagreement { get; init; } = answers => answers.Disagreement;
+    public Func<ClusterResponses, string?> Disagreement { get; init; } = answers => answers.Disagreement;
 
     /// <summary>Given the cluster that a slot's node says it follows.</summary>
     public Func<string?, string?> OwnWord { get; init; } = uuid => uuid;

@@ -29,7 +29,7 @@ internal sealed partial class Operator
         // Add the allocation filter just after the first run's initial checks, which would otherwise refuse the reshaping.
         if (plan.IsPinned) Later(1, () => KeepIndexOff(string.Join(',', plan.New)));
         if (plan.DeadSlot is { } slot) Later(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));
-        if (plan.TakenBackAt is { } at) Later(at, TakeBack);
+        if (plan.TakenBackAt is { } at) Later(at, RevertShape);
     }
 
     private void Declare(bool detour)
@@ -55,7 +55,7 @@ internal sealed partial class Operator
         if (End is null) action();
     });
 
-    private void TakeBack()
+    private void RevertShape()
     {
         _world.Trace?.Line("the operator reverts to the previous cluster shape");
         (_shape, _wanted, _isOnDetour) = (_world.Shape(SimWorld.OldRevision), SimWorld.OldRevision, false);
@@ -80,7 +80,7 @@ internal sealed partial class Operator
         else if (why?.Name == "drain-stalled" && why.Text.Contains("filter", StringComparison.Ordinal)) KeepIndexOff(null);
         else if (why?.Name == "allocation-filter") KeepIndexOff(null);
         else if (why?.Name == "roles-cannot-go-back" && HasStrayShards(result.Rolls[^1])) Declare(detour: !_isOnDetour);
-        else if (_world.DeadSlot is { } dead && (_isOnDetour || _watched.Checks.CannotDoWithout(dead))) _watched.Trouble.BringBack(dead);
+        else if (_world.DeadSlot is { } dead && (_isOnDetour || _watched.Checks.MustRestoreSlot(dead))) _watched.Trouble.BringBack(dead);
         Again("");
     }
 

@@ -178,12 +178,12 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         watched.Checks.Polled(runner.Owner, stale is null ? TimeSpan.Zero : Troubles.ClusterLag);
         if (stale is not null) return stale;
         if (Via() is not { Cluster: { } state } via) return ClusterSnapshot.Unreachable(at, "no node that answers has a master", slots);
-        if (watched.Trouble.AskedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
+        if (watched.Trouble.QueriedOutsider(FaultKind.NotJoinedWith401) is { } refusing && runner.Hooks.BlamesLogin(Survey(refusing)))
             watched.Checks.Fail("right-blame", $"a 401 from {refusing.Name} is blamed on the password, which {via.Name} accepts");
-        if (watched.Trouble.AskedOutsider(FaultKind.NotJoined) is not { } outsider)
+        if (watched.Trouble.QueriedOutsider(FaultKind.NotJoined) is not { } outsider)
             return _reader.Read(state, watched.World.DiskRevision, at);
         // It lists itself alone. The other requests need a master, so a member answers them.
-        var answers = new ClusterAnswers([state.Uuid], state.Master!.Id, [outsider.Id], [1, state.Nodes.Count]);
+        var answers = new ClusterResponses([state.Uuid], state.Master!.Id, [outsider.Id], [1, state.Nodes.Count]);
         return runner.Hooks.Disagreement(answers) is { } why
             ? ClusterSnapshot.Unreachable(at, why, slots)
             : _reader.Read(state, [outsider], at);
@@ -194,8 +194,8 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         watched.World.Scenario.Slots.Length,
         [
             .. _search.Nodes.Where(Answers).OrderBy(node => node != first).Select((node, number) => node.Cluster is { } state
-                ? new NodeAnswer(number, state.Uuid, _search.HasMaster(node), state.Nodes.Count)
-                : new NodeAnswer(number) { Trouble = "401", RefusesLogin = true }),
+                ? new NodeResponse(number, state.Uuid, _search.HasMaster(node), state.Nodes.Count)
+                : new NodeResponse(number) { Trouble = "401", RefusesLogin = true }),
         ]);
 
     public async ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change)

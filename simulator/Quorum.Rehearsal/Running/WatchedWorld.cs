@@ -13,7 +13,7 @@ internal sealed class WatchedWorld
         World = new SimWorld(scenario, trace);
         Trouble = new Troubles(World);
         Checks = new WorldChecks(World, Trouble);
-        if (scenario.Weather is { } weather) Weather = new WeatherMaker(World, weather);
+        if (scenario.Weather is { } weather) Weather = new LoadGenerator(World, weather);
         Weather?.Begin();
     }
 
@@ -21,7 +21,7 @@ internal sealed class WatchedWorld
 
     public Troubles Trouble { get; }
 
-    public WeatherMaker? Weather { get; }
+    public LoadGenerator? Weather { get; }
 
     public WorldChecks Checks { get; }
 }

@@ -41,7 +41,7 @@ public static class ReshapingGenerator
             // Exclude deployments by other people: their revisions could set any node roles, so the invariants would not apply.
             Faults = faults.RemoveAll(fault => fault.Kind == FaultKind.ForeignDeploy),
             // A pinned index gets no background load: while any copy is relocating, a blocked drain looks the same as a queued drain.
-            Weather = scenario.Reshaping!.IsPinned ? null : Weather.Draw(random.Fork("weather")),
+            Weather = scenario.Reshaping!.IsPinned ? null : BackgroundLoad.Draw(random.Fork("weather")),
             SafetySeconds = safety,
             SettingMode = random.Chance(0.3),
             HasBalancer = random.Chance(0.3),

@@ -75,7 +75,7 @@ public sealed record Scenario
     public ImmutableArray<Fault> Faults { get; init; } = [];
 
     /// <summary>Null: the cluster rests, unless the roll or a fault moves it.</summary>
-    public Weather? Weather { get; init; }
+    public BackgroundLoad? Weather { get; init; }
 
     /// <summary>Seconds after the roll's begin when faults end and what they broke is repaired.</summary>
     public double SafetySeconds { get; init; }

@@ -21,7 +21,7 @@ internal sealed class BuildSession
     private static readonly TimeSpan PulumiInterruptLimit = TimeSpan.FromMinutes(20);
 
     // The exit codes that a shell reports for a program that was terminated by these signals.
-    private const int EndedBySigInt = 130, EndedBySigTerm = 143;
+    private const int SigIntExitCode = 130, SigTermExitCode = 143;
 
     private readonly CancellationTokenSource _interrupted = new();
     private readonly PosixSignalRegistration[] _signals;
@@ -83,7 +83,7 @@ internal sealed class BuildSession
         LiveProgress.RunAsync(_console, SystemClock.Instance, work, _display.ShowsEverything);
 
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
-    public void SayLast(string line) => _last.Add(line);
+    public void PrintLast(string line) => _last.Add(line);
 
     /// <summary>Returns whether an outcome deserves a report. Merely starting the embedded AWS for a read-only command does not.</summary>
     private bool IsWorthAReport(StageOutcome outcome) =>
@@ -113,7 +113,7 @@ internal sealed class BuildSession
     {
         context.Cancel = true;
         var command = _running;
-        var code = context.Signal == PosixSignal.SIGINT ? EndedBySigInt : EndedBySigTerm;
+        var code = context.Signal == PosixSignal.SIGINT ? SigIntExitCode : SigTermExitCode;
         if (command is null || _interrupted.IsCancellationRequested) Environment.Exit(code);
 
         if (!command.RunsUntilInterrupted)

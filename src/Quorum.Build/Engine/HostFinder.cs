@@ -41,7 +41,7 @@ internal sealed class HostFinder : TypeConverter
         var running = AppDomain.CurrentDomain.GetAssemblies()
             .Where(MayHaveHosts)
             .SelectMany(GettersIn)
-            .Where(SaysItsHostRuns)
+            .Where(IsRunningHost)
             .Select(getter => getter.DeclaringType!)
             .OrderBy(Rank);
         return Activator.CreateInstance(running.FirstOrDefault(typeof(Terminal)), nonPublic: true);
@@ -55,7 +55,7 @@ internal sealed class HostFinder : TypeConverter
         return assembly == engine || assembly.GetReferencedAssemblies().Any(name => name.Name == engine.GetName().Name);
     }
 
-    private static bool SaysItsHostRuns(MethodBase getter)
+    private static bool IsRunningHost(MethodBase getter)
     {
         var type = getter.DeclaringType!;
         var belongsToHost = type.IsPublic && type.IsSubclassOf(typeof(Host)) && getter.Name == Getter + type.Name;

@@ -9,7 +9,7 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal static class LogFolder
 {
-    private const int MostRuns = 50;
+    private const int MaxConcurrentRuns = 50;
 
     // The open file claims the folder, so it stays open until the process ends.
     private static FileStream? _claim;
@@ -30,7 +30,7 @@ internal static class LogFolder
                     folder / "run.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
                 return folder;
             }
-            catch (IOException) when (run < MostRuns)
+            catch (IOException) when (run < MaxConcurrentRuns)
             {
                 // Another run is using this folder.
             }

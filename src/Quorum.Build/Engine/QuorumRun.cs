@@ -64,7 +64,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
                 new Update(input.Root).Remind(Console.Error);
             if (!input.IsOn(nameof(IClusterParameters.DryRun))) JitProfile.Keep();
 
-            if (MeansThePresentCluster(executionPlan)) settings = LocalClusterName.Adopt(settings);
+            if (UsesExistingClusterName(executionPlan)) settings = LocalClusterName.Adopt(settings);
             var hasOwnTargets = targets.Any(own.Contains);
             _session = new BuildSession(LocalCloudProcess.Locate(settings), input, commands, everything, hasOwnTargets);
         }
@@ -84,7 +84,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             .Select(target => target.Name)]);
 
     // After "Deploy --cluster-name x", a plain "Status" or "LocalDown" applies to cluster x.
-    private bool MeansThePresentCluster(IReadOnlyCollection<ExecutableTarget> plan) =>
+    private bool UsesExistingClusterName(IReadOnlyCollection<ExecutableTarget> plan) =>
         input.Of(nameof(QuorumSettings.ClusterName)).All(name => name.Place.IsFile)
         && plan.All(target => target.Name != nameof(ILocalCloud.LocalUp));
 
@@ -129,7 +129,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     {
         try
         {
-            if (IDocs.IsAllThatIsAsked(input))
+            if (IDocs.IsOnlyTarget(input))
             {
                 IDocs.Print(input.Root, input.Text(nameof(IDocs.DocsPage)));
                 Environment.Exit(0);

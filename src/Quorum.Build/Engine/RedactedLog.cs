@@ -11,13 +11,13 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEventSink
 {
-    private const string Told = "quorum:told";
+    private const string AlreadyReported = "quorum:told";
     private static readonly MessageTemplateParser Parser = new();
 
     /// <summary>
     /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
     /// </summary>
-    public static void LeaveOut(Exception error) => error.Data[Told] = true;
+    public static void LeaveOut(Exception error) => error.Data[AlreadyReported] = true;
 
     public static void Install(Redaction redaction) => Log.Logger = new LoggerConfiguration()
         .MinimumLevel.Verbose()
@@ -48,7 +48,7 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
     {
         for (var each = error; each is not null; each = each.InnerException)
         {
-            if (each.Data.Contains(Told)) return true;
+            if (each.Data.Contains(AlreadyReported)) return true;
         }
 
         return false;

@@ -23,7 +23,7 @@ public interface IDocs : IStage
     /// Returns whether Docs is the only requested target. If so, Docs runs before the settings are validated, because a user with invalid
     /// settings needs the documentation most.
     /// </summary>
-    internal static bool IsAllThatIsAsked(BuildInput input) =>
+    internal static bool IsOnlyTarget(BuildInput input) =>
         input.Items(BuildShape.Target) is [nameof(Docs)]
         && !input.IsOn(nameof(Help))
         && !input.IsOn(nameof(Plan))

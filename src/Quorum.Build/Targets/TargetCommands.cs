@@ -33,7 +33,7 @@ namespace Quorum.Build.Targets;
 internal sealed class TargetCommands(BuildInput input)
 {
     /// <summary>The targets that only build or push the image, and do not change the cluster.</summary>
-    private static readonly string[] OfTheImage =
+    private static readonly string[] ImageOnlyTargets =
         [nameof(ILocalCloud.LocalUp), nameof(IBuildImage.BuildImage), nameof(IPushToEcr.PushToEcr)];
 
     public LocalUpCommand LocalUp => new();
@@ -42,7 +42,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public BuildImageCommand BuildImage => new(Confirm: Text(nameof(IDestroy.Confirm)))
     {
-        LeadsToTheCluster = input.Targets.Count == 0 || input.Targets.Except(OfTheImage).Any(),
+        LeadsToTheCluster = input.Targets.Count == 0 || input.Targets.Except(ImageOnlyTargets).Any(),
         SkipsTheStack = input.Items(BuildShape.Skip).Contains(nameof(IProvisionInfra.ProvisionInfra)),
     };
 

@@ -42,7 +42,7 @@ internal sealed class AlarmTopic : Part
     }
 
     /// <summary>Returns the permissions that the deploy role needs to manage and verify the topic, and to send the test alarm.</summary>
-    public static Statement[] DeployRights(InfraConfig config) => When(config.AlarmEmails.Count > 0,
+    public static Statement[] DeployPermissions(InfraConfig config) => When(config.AlarmEmails.Count > 0,
         Allow("MailsOfTheAlarms",
             "sns:CreateTopic DeleteTopic Get* List* SetTopicAttributes Subscribe TagResource Unsubscribe UntagResource",
             [Arn(config)]),
@@ -50,7 +50,7 @@ internal sealed class AlarmTopic : Part
             [config.Arn("cloudwatch", $"alarm:{Observability.TestAlarmName(config)}")]));
 
     /// <summary>Returns the permissions that the nightly role needs to detect that a recipient has unsubscribed.</summary>
-    public static Statement[] NightlyRights(InfraConfig config) => When(config.AlarmEmails.Count > 0,
+    public static Statement[] NightlyPermissions(InfraConfig config) => When(config.AlarmEmails.Count > 0,
         Allow("WhoGetsTheAlarms", "sns:ListSubscriptionsByTopic", [Arn(config)]));
 
     // Avoid the obvious name CLUSTER-alarms. A team may already have such a topic, and CreateTopic would take it over.

@@ -24,39 +24,40 @@ public sealed class Access : Part
     {
         // The ARN is empty for AWS-managed keys, because a role needs no permissions to use them.
         var keyArn = encryption.KeyArn ?? Output.Create("");
-        var instanceRights = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, keyArn)
-            .Apply(arns => InstanceRights(arns.Item1, arns.Item2, arns.Item3));
-        var executionRights = keyArn.Apply(key => ExecutionRights(observability.LogsArn, key));
-        var taskRights = Output.Tuple(snapshots.Bucket.Arn, keyArn)
-            .Apply(arns => TaskRights(arns.Item1, arns.Item2));
-        var bastionRights = keyArn.Apply(BastionRights);
-        var kibanaRights = keyArn.Apply(key => KibanaAgentRights(observability.LogsArn, key));
+        var instancePermissions = Output.Tuple(discovery.Zone.Arn, snapshots.Bucket.Arn, keyArn)
+            .Apply(arns => InstancePermissions(arns.Item1, arns.Item2, arns.Item3));
+        var executionPermissions = keyArn.Apply(key => ExecutionPermissions(observability.LogsArn, key));
+        var taskPermissions = Output.Tuple(snapshots.Bucket.Arn, keyArn)
+            .Apply(arns => TaskPermissions(arns.Item1, arns.Item2));
+        var bastionPermissions = keyArn.Apply(BastionPermissions);
+        var kibanaPermissions = keyArn.Apply(key => KibanaAgentPermissions(observability.LogsArn, key));
 
         // The permissions boundary is a separate resource, created before the roles. A principal that can grant permissions to a role must
         // not also be able to widen the role's boundary.
-        List<Output<Statement[]>> allRights = [instanceRights, executionRights, taskRights];
-        if (config.Bastion) allRights.Add(bastionRights);
+        List<Output<Statement[]>> allPermissions = [instancePermissions, executionPermissions, taskPermissions];
+        if (config.Bastion) allPermissions.Add(bastionPermissions);
 
         // The boundary policy has room for only one statement that writes S3 objects, so that statement covers both the snapshot bucket and
         // the backup bucket.
-        if (config.BackupBucket != "") allRights.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupRights.Writing($"{arn}/*") }));
-        var boundary = Boundary("boundary", "At most what the cluster's roles do together", allRights);
+        if (config.BackupBucket != "")
+            allPermissions.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupPermissions.Writing($"{arn}/*") }));
+        var boundary = Boundary("boundary", "At most what the cluster's roles do together", allPermissions);
 
-        var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instanceRights, boundary);
+        var instanceRole = AddRole("instance", "ec2", "Instances of the slots", instancePermissions, boundary);
         InstanceProfile = AddProfile("instance", instanceRole);
         ExecutionRole = AddRole(
             "execution", "ecs-tasks", "ECS agent: pulls the image, writes the log, reads the secrets",
-            executionRights, boundary, TrustForVerify);
-        TaskRole = AddRole("task", "ecs-tasks", "Elasticsearch: its snapshot repository", taskRights, boundary);
+            executionPermissions, boundary, TrustForVerify);
+        TaskRole = AddRole("task", "ecs-tasks", "Elasticsearch: its snapshot repository", taskPermissions, boundary);
 
         if (config.Bastion)
         {
             const string description = "Bastion: Session Manager, and the parameters that curl needs";
-            var bastionRole = AddRole("bastion", "ec2", description, bastionRights, boundary);
+            var bastionRole = AddRole("bastion", "ec2", description, bastionPermissions, boundary);
             BastionProfile = AddProfile("bastion", bastionRole);
         }
 
-        if (config.Kibana) KibanaRole = AddKibanaRole(kibanaRights);
+        if (config.Kibana) KibanaRole = AddKibanaRole(kibanaPermissions);
 
         RegisterOutputs();
     }
@@ -86,22 +87,22 @@ public sealed class Access : Part
     }
 
     /// <summary>Adds Kibana's task execution role. Kibana calls no AWS service, so it has no task role.</summary>
-    private Role AddKibanaRole(Output<Statement[]> rights)
+    private Role AddKibanaRole(Output<Statement[]> permissions)
     {
         // This role has its own permissions boundary, because the other roles' boundary policy is at IAM's size limit.
-        var boundary = Boundary(KibanaRights.BoundaryName, "At most what Kibana's role does", [rights]);
-        return AddRole(KibanaComponent.Name, "ecs-tasks", "ECS agent of Kibana's task", rights, boundary);
+        var boundary = Boundary(KibanaPermissions.BoundaryName, "At most what Kibana's role does", [permissions]);
+        return AddRole(KibanaComponent.Name, "ecs-tasks", "ECS agent of Kibana's task", permissions, boundary);
     }
 
     /// <summary>
     /// Returns the ARN of the permissions boundary, or null if the option is "off". Creates the policy if the option is "own".
     /// </summary>
-    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> rights)
+    private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> permissions)
     {
         if (Config.PermissionsBoundary == "off") return null;
         if (Config.PermissionsBoundary != "own") return Output.Create(Config.PermissionsBoundary);
 
-        var document = Output.All(rights).Apply(roles => BoundaryPolicy.Of(roles.SelectMany(role => role)));
+        var document = Output.All(permissions).Apply(roles => BoundaryPolicy.Of(roles.SelectMany(role => role)));
         var policy = new Pulumi.Aws.Iam.Policy($"policy-{name}", new()
         {
             Name = Config.RoleName(name),
@@ -117,7 +118,7 @@ public sealed class Access : Part
         string name,
         string service,
         string description,
-        Output<Statement[]> rights,
+        Output<Statement[]> permissions,
         Output<string>? boundary,
         params Statement[] alsoTrusted)
     {
@@ -133,7 +134,7 @@ public sealed class Access : Part
         if (boundary is not null) args.PermissionsBoundary = boundary;
 
         var role = new Role($"role-{name}", args, Child);
-        AddPolicy(name, role, rights.Apply(statements => Document(statements)));
+        AddPolicy(name, role, permissions.Apply(statements => Document(statements)));
         return role;
     }
 
@@ -145,7 +146,7 @@ public sealed class Access : Part
         Tags = Tags($"profile-{name}"),
     }, Child);
 
-    private Statement[] InstanceRights(string zoneArn, string bucketArn, string keyArn) =>
+    private Statement[] InstancePermissions(string zoneArn, string bucketArn, string keyArn) =>
     [
         Allow("AgentLooksUpItsEndpointBeforeItKnowsACluster", "ecs:DiscoverPollEndpoint", ["*"]),
         Allow("TheInstanceJoinsItsCluster", "ecs:RegisterContainerInstance DeregisterContainerInstance",
@@ -175,16 +176,16 @@ public sealed class Access : Part
                 ("Bool", "kms:GrantIsForAWSResource", ["true"]))),
     ];
 
-    private Statement[] ExecutionRights(string logsArn, string keyArn) => AgentRights(
+    private Statement[] ExecutionPermissions(string logsArn, string keyArn) => AgentPermissions(
         Config.Arn("ecr", $"repository/{Config.RepositoryName}"), logsArn, keyArn,
         "bootstrapped", "ca-certificate", "elastic-password", "keystore/*", "tls/*",
         Discovery.InitialMasters, Discovery.SeedHosts);
 
-    private Statement[] KibanaAgentRights(string logsArn, string keyArn) =>
-        AgentRights(
+    private Statement[] KibanaAgentPermissions(string logsArn, string keyArn) =>
+        AgentPermissions(
             KibanaComponent.RepositoryArn(Config), logsArn, keyArn, "ca-certificate", $"{KibanaComponent.Name}/*");
 
-    private Statement[] AgentRights(string repositoryArn, string logsArn, string keyArn, params string[] secrets) =>
+    private Statement[] AgentPermissions(string repositoryArn, string logsArn, string keyArn, params string[] secrets) =>
     [
         Allow("TokenIsForTheWholeRegistry", "ecr:GetAuthorizationToken", ["*"]),
         Allow("PullsTheImage", "ecr:BatchCheckLayerAvailability BatchGetImage GetDownloadUrlForLayer", [repositoryArn]),
@@ -194,14 +195,14 @@ public sealed class Access : Part
             "kms:Decrypt DescribeKey Encrypt GenerateDataKey ReEncryptFrom ReEncryptTo", [keyArn])),
     ];
 
-    private Statement[] TaskRights(string bucketArn, string keyArn) =>
+    private Statement[] TaskPermissions(string bucketArn, string keyArn) =>
     [
         Allow("FindsTheSnapshotsInItsBucket",
             "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucketArn]),
         Allow("ObjectsOfTheSnapshotBucketOnly",
             "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject", [$"{bucketArn}/*"]),
         .. When(keyArn.Length > 0, Allow("SnapshotsAreEncrypted", "kms:Decrypt GenerateDataKey", [keyArn])),
-        .. BackupRights.Of(Config)?.OfTheNodes ?? [],
+        .. BackupPermissions.Of(Config)?.OfTheNodes ?? [],
         .. When(Config.RestoreFrom.Count > 0,
             Allow("ReadsOtherClustersSnapshots", "s3:GetBucketLocation GetObject ListBucket",
                 [.. Config.RestoreFrom.SelectMany(BucketAndObjects).Distinct()])),
@@ -214,7 +215,7 @@ public sealed class Access : Part
     private static string[] BucketAndObjects(string source) =>
         [$"arn:aws:s3:::{source.Split('/')[0]}", $"arn:aws:s3:::{source.TrimEnd('/')}/*"];
 
-    private Statement[] BastionRights(string keyArn) =>
+    private Statement[] BastionPermissions(string keyArn) =>
     [
         SessionManager,
         Allow("WhatCurlNeedsOfThisCluster", "ssm:GetParameter GetParameters",

@@ -19,7 +19,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
     /// The alarms that also fire on missing data, in which case their headline may be untrue. <c>down</c> and <c>kibana</c> are not listed,
     /// because missing data is exactly the failure that they report. No other alarm fires on missing data.
     /// </summary>
-    private static readonly string[] MisledBySilence =
+    private static readonly string[] FiringOnMissingData =
         ["red", "unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];
 
     public static IReadOnlyList<AlarmText> All { get; } =
@@ -147,7 +147,7 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
             .Replace("CLUSTER", config.ClusterName, StringComparison.Ordinal)
             .Replace("SLOT", slot, StringComparison.Ordinal)
             .Replace("LOGS", config.LogGroup, StringComparison.Ordinal);
-        var firesOnSilence = MisledBySilence.Contains(kind);
+        var firesOnSilence = FiringOnMissingData.Contains(kind);
         var headline = firesOnSilence ? text.Headline.Insert(text.Headline.IndexOf(':'), OrSilent) : text.Headline;
         var caveat = firesOnSilence ? $"\n\n{Silence}" : "";
         return $"{slot ?? config.ClusterName} {headline}\n\n{steps}\n\nCondition: {text.FiresWhen}.{caveat}";

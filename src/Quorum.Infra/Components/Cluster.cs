@@ -16,7 +16,7 @@ public sealed class Cluster : ComponentResource
     private Cluster(
         InfraConfig config,
         IReadOnlyDictionary<bool, string> amis,
-        GivenNetwork? given,
+        ExistingNetwork? given,
         ComponentResourceOptions options)
         : base("quorum:index:Cluster", config.ClusterName, options)
     {
@@ -102,7 +102,7 @@ public sealed class Cluster : ComponentResource
         // Include zones that AWS reports as impaired. Otherwise the stack could not be changed during a zone outage.
         var zones = await GetAvailabilityZones.InvokeAsync(new());
         var zoneProblems = ZoneProblems(config, zones.Names);
-        var given = await GivenNetwork.FindAsync(config);
+        var given = await ExistingNetwork.FindAsync(config);
         List<ConfigProblem> problems = [.. given?.Problems ?? [], .. zoneProblems];
         if (problems.Count > 0) throw new RunException(new InfraConfigException(problems).Message);
 

@@ -61,7 +61,7 @@ internal static class DeployPolicies
             .. When(config.Tags.Count > 0, Allow("TheTeamsTags", "ecs:TagResource ssm:AddTagsToResource",
                 [pull, config.Arn("ssm", $"parameter{config.CaPath}/*")])),
             .. HttpsCertificate(config),
-            .. AlarmTopic.DeployRights(config),
+            .. AlarmTopic.DeployPermissions(config),
         ]);
     }
 
@@ -104,10 +104,10 @@ internal static class DeployPolicies
         ]);
     }
 
-    public static string ProvisionState(InfraConfig config, StateRights state, MadeArns made) =>
+    public static string ProvisionState(InfraConfig config, StatePermissions state, MadeArns made) =>
         Document([.. state.Read, .. state.Write, .. ProvisioningRights.Reading(config, made), ReadsConsoles(config)]);
 
-    public static string Nightly(InfraConfig config, StateRights state, MadeArns made) => Document(
+    public static string Nightly(InfraConfig config, StatePermissions state, MadeArns made) => Document(
     [
         .. Read(config),
         .. state.Read,
@@ -124,7 +124,7 @@ internal static class DeployPolicies
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
             Allow("APlanLooksUpKibanasImage", "ecr:DescribeImages", [KibanaComponent.RepositoryArn(config)])),
-        .. AlarmTopic.NightlyRights(config),
+        .. AlarmTopic.NightlyPermissions(config),
         Allow("TheRecommendedAmiToPin", "ssm:GetParameter", EcsAmi.ParameterArns(config.Region)),
         .. When(made.Key.Length > 0,
             Allow("ParametersAreEncrypted", "kms:Decrypt", [made.Key],

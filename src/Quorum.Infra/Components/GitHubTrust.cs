@@ -38,7 +38,7 @@ public sealed class GitHubTrust : Part
         : base("GitHubTrust", "github", config, parent)
     {
         var providerArn = config.CreateGitHubProvider ? AddProvider().Arn : Output.Create(ProviderArn(config));
-        var state = new StateRights(config, Deployment.Instance.StackName);
+        var state = new StatePermissions(config, Deployment.Instance.StackName);
         DeployRole = AddDeployRole(providerArn, access, state, made);
         NightlyRole = AddNightlyRole(providerArn, state, made);
         RegisterOutputs();
@@ -54,8 +54,8 @@ public sealed class GitHubTrust : Part
     {
         var subnetIds = network.PrivateSubnets.Select(subnet => subnet.Id);
         var roleThenSubnets = Output.All(subnetIds.Prepend(role.Arn));
-        var document = roleThenSubnets.Apply(ids => KibanaRights.Deploy(Config, ids[0], [.. ids.Skip(1)]));
-        AddManagedPolicy(KibanaRights.PolicyName, DeployRole, "Kibana's image, service and tunnel", document);
+        var document = roleThenSubnets.Apply(ids => KibanaPermissions.Deploy(Config, ids[0], [.. ids.Skip(1)]));
+        AddManagedPolicy(KibanaPermissions.PolicyName, DeployRole, "Kibana's image, service and tunnel", document);
     }
 
     private OpenIdConnectProvider AddProvider() => new("github-provider", new()
@@ -65,14 +65,14 @@ public sealed class GitHubTrust : Part
         Tags = Tags("github-provider"),
     }, Child);
 
-    private Role AddDeployRole(Output<string> providerArn, Access access, StateRights state, Output<MadeArns> made)
+    private Role AddDeployRole(Output<string> providerArn, Access access, StatePermissions state, Output<MadeArns> made)
     {
         string[] subjects = [$"environment:{Config.GitHubEnvironment}"];
         var role = AddRole("deploy", providerArn, subjects, "GitHub's deploy workflow", DeploySessionSeconds);
 
-        var pipelineRights = Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
+        var pipelinePermissions = Output.Tuple(access.ExecutionRole.Arn, access.TaskRole.Arn)
             .Apply(roles => DeployPolicies.Deploy(Config, roles.Item1, roles.Item2));
-        AddPolicy("deploy", role, pipelineRights);
+        AddPolicy("deploy", role, pipelinePermissions);
 
         AddManagedPolicy("provision-ec2", role, "ProvisionInfra: network, machines, volumes, key",
             made.Apply(arns => DeployPolicies.ProvisionEc2(Config, arns)));
@@ -84,7 +84,7 @@ public sealed class GitHubTrust : Part
         return role;
     }
 
-    private Role AddNightlyRole(Output<string> providerArn, StateRights state, Output<MadeArns> made)
+    private Role AddNightlyRole(Output<string> providerArn, StatePermissions state, Output<MadeArns> made)
     {
         List<string> subjects =
         [

@@ -41,7 +41,7 @@ public sealed class Network : Part
     internal IReadOnlyList<Place> AllPrivateSubnets => privateSubnets;
 
     /// <summary>Details of the existing network that the cluster uses, or null if the cluster creates its own.</summary>
-    internal GivenNetwork? Given { get; init; }
+    internal ExistingNetwork? Given { get; init; }
 
     private Vpc AddVpc() => new("vpc", new()
     {
@@ -59,14 +59,14 @@ public sealed class Network : Part
         var plan = new AddressPlan(Config.VpcCidr);
         var privateTables = new List<RouteTable>();
         var kept = Config.Kept;
-        var former = kept.FormerZone;
+        var previous = kept.FormerZone;
         NatGateway? nat = null;
-        foreach (var (index, letter) in Config.ZoneLetters.Append(former?.Letter).OfType<string>().Index())
+        foreach (var (index, letter) in Config.ZoneLetters.Append(previous?.Letter).OfType<string>().Index())
         {
             var zone = Config.Region + letter;
             var place = kept.Places?[letter] ?? index;
             var publicSubnet = AddSubnet($"public-{letter}", zone, plan.Public(place), publicTable);
-            var hasOwnNat = letter == former?.Letter ? former.HasNat : Config.NatGateways == "zone";
+            var hasOwnNat = letter == previous?.Letter ? previous.HasNat : Config.NatGateways == "zone";
             if (nat is null || hasOwnNat) nat = AddNat(letter, publicSubnet, gateway);
 
             var privateTable = AddPrivateRoutes(letter, nat);

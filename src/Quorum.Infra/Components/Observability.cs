@@ -39,7 +39,7 @@ public sealed class Observability : Part
     /// </summary>
     private const string Unknown = "missing";
 
-    private static readonly Watched[] SlotMetrics =
+    private static readonly WatchedMetric[] SlotMetrics =
     [
         new("disk", DiskUsedPercent, Limit: 80, Report, Periods: 3),
         new("volume", "VolumeFaults", Limit: 0, Report, Periods: 3, Silence: Unknown),
@@ -53,7 +53,7 @@ public sealed class Observability : Part
         new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum"),
     ];
 
-    private static readonly Watched[] ClusterMetrics =
+    private static readonly WatchedMetric[] ClusterMetrics =
     [
         new("red", "ClusterStatus", Limit: 1, Report, Periods: 2),
         new("unassigned", "UnassignedShards", Limit: 0, Report, Periods: 12),
@@ -96,7 +96,7 @@ public sealed class Observability : Part
     public void Watch(Slot slot)
     {
         WatchInstance(slot);
-        foreach (var watched in SlotMetrics) Alarm(Fitted(watched), slot.Spec.Name);
+        foreach (var watched in SlotMetrics) Alarm(WithCertificateLimit(watched), slot.Spec.Name);
         WatchProcessor(slot);
         WatchCredits(slot);
     }
@@ -104,13 +104,13 @@ public sealed class Observability : Part
     /// <summary>
     /// Returns the alarms for late snapshots and backups. <c>snapshot-age</c> is still needed, because it alone fires on missing data.
     /// </summary>
-    private IEnumerable<Watched> SnapshotMetrics()
+    private IEnumerable<WatchedMetric> SnapshotMetrics()
     {
         var plan = Config.Snapshots;
         if (!plan.Own.IsNightly) yield return Age("snapshot-late", SnapshotAgeMinutes, plan.Own);
         if (plan.Bucket is not null) yield return Age("backup-late", "BackupAgeMinutes", plan.Backup);
 
-        static Watched Age(string name, string metric, SnapshotSchedule schedule) =>
+        static WatchedMetric Age(string name, string metric, SnapshotSchedule schedule) =>
             new(name, metric, schedule.AllowedAge.TotalMinutes, Report, Periods: 3, "Minimum", Unknown);
     }
 
@@ -224,11 +224,11 @@ public sealed class Observability : Part
     /// <summary>
     /// Lowers the certificate alarm's threshold for a team's own certificate, which may be valid for only 30 days in total.
     /// </summary>
-    private Watched Fitted(Watched watched) =>
+    private WatchedMetric WithCertificateLimit(WatchedMetric watched) =>
         watched.Name == "certificate" && Config.HttpsCertificate.Length > 0 ? watched with { Limit = 5 } : watched;
 
     /// <param name="slot">The slot's name, or null for a cluster-wide alarm.</param>
-    private void Alarm(Watched watched, string? slot)
+    private void Alarm(WatchedMetric watched, string? slot)
     {
         var dimensions = new Dictionary<string, string> { ["Cluster"] = Config.ClusterName };
         if (slot is not null) dimensions["Slot"] = slot;
@@ -270,7 +270,7 @@ public sealed class Observability : Part
     /// <param name="Seconds">The length of one period.</param>
     /// <param name="Periods">How many periods in a row must be over the limit.</param>
     /// <param name="Silence">How CloudWatch treats missing data.</param>
-    private sealed record Watched(
+    private sealed record WatchedMetric(
         string Name,
         string Metric,
         double Limit,

@@ -196,7 +196,7 @@ public static partial class ProvisioningRights
                 ]),
             // Actions on the bucket's ARN do not reach its objects.
             Allow(why, "s3:Get* ListBucket ListTagsForResource", [$"arn:aws:s3:::{config.SnapshotBucket}"]),
-            .. BackupRights.Of(config) is { } backup ? [backup.OfTheCheck] : Array.Empty<Statement>(),
+            .. BackupPermissions.Of(config) is { } backup ? [backup.OfTheCheck] : Array.Empty<Statement>(),
             Allow(why, "ssm:DescribeDocument* GetDocument ListTagsForResource",
                 [SmokeDocument.Arn(config), TunnelDocument.Arn(config)]),
             Allow(why, "cloudwatch:GetDashboard", [Dashboard(config)]),

@@ -86,7 +86,8 @@ public sealed class Slot : Part
         if (staysOnSpot || fallbacks.Count > 0)
         {
             args.LaunchTemplate = null;
-            args.MixedInstancesPolicy = InTurn(template, [Spec.InstanceType, .. fallbacks], onDemandPercent: staysOnSpot ? 0 : 100);
+            args.MixedInstancesPolicy =
+                PrioritizedTypes(template, [Spec.InstanceType, .. fallbacks], onDemandPercent: staysOnSpot ? 0 : 100);
         }
 
         args.EnabledMetrics = Metric.GroupInServiceInstances;
@@ -106,7 +107,7 @@ public sealed class Slot : Part
     }
 
     /// <summary>Returns a policy with which Auto Scaling launches the first listed instance type that has capacity in the zone.</summary>
-    private static GroupMixedInstancesPolicyArgs InTurn(LaunchTemplate template, string[] types, int onDemandPercent) => new()
+    private static GroupMixedInstancesPolicyArgs PrioritizedTypes(LaunchTemplate template, string[] types, int onDemandPercent) => new()
     {
         InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs
         {

@@ -115,7 +115,7 @@ public sealed partial record InfraConfig
 
     /// <summary>Returns the fallback instance types that can replace the given type.</summary>
     internal IReadOnlyList<string> FallbacksOf(string instanceType) =>
-        [.. FallbackInstanceTypes.Distinct().Where(other => InstanceTypes.CanStandIn(other, instanceType))];
+        [.. FallbackInstanceTypes.Distinct().Where(other => InstanceTypes.CanReplace(other, instanceType))];
 
     internal bool PinsAmiOf(string instanceType) =>
         AmiId.Length > 0 && InstanceTypes.Find(instanceType)?.Arm == InstanceTypes.Find(AmiInstanceType)?.Arm;

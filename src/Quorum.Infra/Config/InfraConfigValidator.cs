@@ -38,7 +38,7 @@ internal static partial class InfraConfigValidator
 
     // Name prefixes that AWS reserves for security groups, load balancers or buckets. AWS would reject them only midway through a
     // deployment.
-    private static readonly string[] KeptByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
+    private static readonly string[] ReservedByAws = ["sg-", "internal-", "sthree-", "amzn-s3-demo-"];
 
     private static readonly Func<InfraConfig, IEnumerable<Rule>>[] RulesInOrder =
     [
@@ -91,9 +91,9 @@ internal static partial class InfraConfigValidator
             "clusterName", name,
             "2 to 24 lower-case letters, digits and single hyphens, beginning with a letter, e.g. quorum-staging");
         yield return new(
-            !KeptByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
+            !ReservedByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
             "clusterName", name,
-            $"a name that does not begin with {string.Join(", ", KeptByAws)}, e.g. quorum-staging: AWS reserves these prefixes, "
+            $"a name that does not begin with {string.Join(", ", ReservedByAws)}, e.g. quorum-staging: AWS reserves these prefixes, "
                 + "and the security groups, load balancer and bucket are named after the cluster");
     }
 
@@ -276,7 +276,7 @@ internal static partial class InfraConfigValidator
         foreach (var type in config.FallbackInstanceTypes)
         {
             yield return new(
-                config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanStandIn(type, slot.InstanceType)),
+                config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanReplace(type, slot.InstanceType)),
                 "fallbackInstanceTypes", type,
                 WhyNoNodeType(type) ?? "a type that can replace a slot's type: the same processor architecture, at least as much memory, "
                     + "and burstable (t family) only if the slot's type is burstable");

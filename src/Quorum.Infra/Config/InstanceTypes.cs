@@ -103,7 +103,7 @@ public static class InstanceTypes
     /// <summary>
     /// Returns whether another instance type can replace the given type without changes to the AMI, launch template or task.
     /// </summary>
-    internal static bool CanStandIn(string other, string type) =>
+    internal static bool CanReplace(string other, string type) =>
         other != type
         && (Find(other), Find(type)) is ({ } theirs, { } ours)
         && (theirs.Arm, theirs.Burstable) == (ours.Arm, ours.Burstable)

@@ -68,14 +68,14 @@ internal sealed record KeptSlots(
     /// Returns whether a slot has an Auto Scaling group. A removed slot in a zone that the cluster is leaving keeps an empty group, because
     /// AWS may be unable to delete resources in that zone.
     /// </summary>
-    public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInTheFormerZone(slot);
+    public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
 
     /// <summary>
     /// Returns whether a slot is in the zone that the cluster is leaving. Excludes entries without an instance type: those are volumes that
     /// are missing from the stack outputs and never had an Auto Scaling group in this stack.
     /// </summary>
-    public bool IsInTheFormerZone(SlotSpec slot) =>
-        FormerZone is { } former && slot.Zone.EndsWith(former.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;
+    public bool IsInPreviousZone(SlotSpec slot) =>
+        FormerZone is { } previous && slot.Zone.EndsWith(previous.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;
 
     /// <summary>
     /// Returns every slot that still has a resource in the stack. A slot that is declared again counts as declared.

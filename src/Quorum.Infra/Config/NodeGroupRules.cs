@@ -28,7 +28,7 @@ internal static class NodeGroupRules
             .. SpreadOfMasters(config, masters),
             .. NumberOfMasters(masters),
             .. Tiers(slots),
-            .. WholeCluster(config, slots),
+            .. ClusterWide(config, slots),
         ];
     }
 
@@ -114,7 +114,7 @@ internal static class NodeGroupRules
         }
     }
 
-    private static IEnumerable<ConfigProblem> WholeCluster(InfraConfig config, IReadOnlyList<SlotSpec> slots)
+    private static IEnumerable<ConfigProblem> ClusterWide(InfraConfig config, IReadOnlyList<SlotSpec> slots)
     {
         if (slots.Count > NodeGroup.MaxSlots)
             yield return Problem($"{slots.Count} slots", $"expected at most {NodeGroup.MaxSlots}");

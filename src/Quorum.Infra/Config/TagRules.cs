@@ -20,7 +20,7 @@ internal static partial class TagRules
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in config.Tags.Take(MostTags))
         {
-            var right = seen.Add(key) ? WhatIsRight(key, value) : "each key only once: IAM ignores the case of tag keys";
+            var right = seen.Add(key) ? UnmetRequirement(key, value) : "each key only once: IAM ignores the case of tag keys";
             if (right is not null) yield return new("tags", $"{key}: {value}", $"expected {right}");
         }
 
@@ -38,7 +38,7 @@ internal static partial class TagRules
     public static bool Covers(string pattern, string key) =>
         pattern.EndsWith('*') ? key.StartsWith(pattern[..^1], StringComparison.Ordinal) : key == pattern;
 
-    private static string? WhatIsRight(string key, string value)
+    private static string? UnmetRequirement(string key, string value)
     {
         if (key.Length is 0 or > LongestKey) return $"a key of 1 to {LongestKey} characters";
         if (value.Length > LongestValue) return $"a value of up to {LongestValue} characters";

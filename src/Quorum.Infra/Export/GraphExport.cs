@@ -47,33 +47,33 @@ public static class GraphExport
         MockCloud? account = null)
     {
         var mocks = account ?? new MockCloud(config);
-        var made = new List<MadeResource>();
+        var created = new List<CreatedResource>();
 
         // Record each resource's parent and options in a transformation, because Pulumi does not pass them to mocks. Every resource under
         // the component inherits the transformation.
         ResourceTransformationResult? Note(ResourceTransformationArgs args)
         {
-            lock (made) made.Add(new(args.Resource, args.Args, args.Options));
+            lock (created) created.Add(new(args.Resource, args.Args, args.Options));
             return null;
         }
 
         var options = new TestOptions { ProjectName = InfraProgram.Project, StackName = stack, IsPreview = false };
         var (all, results) = await Deployment.TestAsync(
             mocks, options, () => program(new() { ResourceTransformations = { Note } }));
-        ThrowIfOutsideTheComponent(all, made);
+        ThrowIfOutsideTheComponent(all, created);
 
-        var urns = UrnsOf(made, stack);
+        var urns = UrnsOf(created, stack);
         var nodes = new List<GraphNode>();
-        foreach (var each in made) nodes.Add(await NodeAsync(each, urns, mocks));
+        foreach (var each in created) nodes.Add(await NodeAsync(each, urns, mocks));
         nodes.AddRange(ExistingSubnets(config, stack, urns));
 
         var outputs = await OutputsAsync(results);
         return Serialize(config, stack, nodes, outputs);
     }
 
-    private static void ThrowIfOutsideTheComponent(IEnumerable<Resource> all, List<MadeResource> made)
+    private static void ThrowIfOutsideTheComponent(IEnumerable<Resource> all, List<CreatedResource> created)
     {
-        var outside = all.Except(made.Select(each => each.Resource))
+        var outside = all.Except(created.Select(each => each.Resource))
             .Where(resource => resource is CustomResource)
             .Where(resource => !resource.GetResourceType().StartsWith("pulumi:", StringComparison.Ordinal))
             .Select(resource => resource.GetResourceName())
@@ -89,10 +89,10 @@ public static class GraphExport
     /// Builds the URNs as Pulumi does: a child's type begins with its parents' types. Relies on parents being created before their
     /// children.
     /// </summary>
-    private static Dictionary<Resource, string> UrnsOf(List<MadeResource> made, string stack)
+    private static Dictionary<Resource, string> UrnsOf(List<CreatedResource> created, string stack)
     {
         var urns = new Dictionary<Resource, string>();
-        foreach (var (resource, _, options) in made)
+        foreach (var (resource, _, options) in created)
         {
             var parentTypes = options.Parent is { } parent ? $"{urns[parent].Split("::")[2]}$" : "";
             urns[resource] = Urn(stack, parentTypes + resource.GetResourceType(), resource.GetResourceName());
@@ -105,9 +105,9 @@ public static class GraphExport
         $"urn:pulumi:{stack}::{InfraProgram.Project}::{type}::{name}";
 
     private static async Task<GraphNode> NodeAsync(
-        MadeResource made, Dictionary<Resource, string> urns, MockCloud mocks)
+        CreatedResource created, Dictionary<Resource, string> urns, MockCloud mocks)
     {
-        var (resource, args, options) = made;
+        var (resource, args, options) = created;
         var type = resource.GetResourceType();
         var name = resource.GetResourceName();
         var isCustom = resource is CustomResource;
@@ -192,7 +192,7 @@ public static class GraphExport
         _ => value,
     };
 
-    private sealed record MadeResource(Resource Resource, ResourceArgs Args, ResourceOptions Options);
+    private sealed record CreatedResource(Resource Resource, ResourceArgs Args, ResourceOptions Options);
 
     /// <param name="Parent">The URN of the parent component, or null for the root component.</param>
     /// <param name="Id">The resource's mock ID, or null for a component.</param>

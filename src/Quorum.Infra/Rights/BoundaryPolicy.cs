@@ -8,9 +8,9 @@ namespace Quorum.Infra.Rights;
 /// </summary>
 internal static class BoundaryPolicy
 {
-    public static string Of(IEnumerable<Statement> rights)
+    public static string Of(IEnumerable<Statement> permissions)
     {
-        var joined = Joined(rights).ToList();
+        var joined = Joined(permissions).ToList();
         var needed = joined
             .Select(statement => WithoutRepeats(statement, joined))
             .Where(statement => statement.Resources.Length > 0);

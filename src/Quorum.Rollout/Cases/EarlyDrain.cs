@@ -27,7 +27,7 @@ internal static class EarlyDrain
         return isWorthIt ? new(DecisionKind.DrainEarly, next.Slots) : null;
     }
 
-    public static Decision? IsGivenUp(RollView view)
+    public static Decision? IsAbandoned(RollView view)
     {
         var drained = view.Memory.DrainedEarly;
         if (drained.IsEmpty || !view.ClusterRead) return null;
@@ -39,7 +39,7 @@ internal static class EarlyDrain
     /// <summary>
     /// Delays the next set if other slots were drained early by mistake. Those slots must first rejoin the load balancer.
     /// </summary>
-    public static Decision? StandsBefore(RollView view, SlotSet next)
+    public static Decision? Delays(RollView view, SlotSet next)
     {
         if (!view.Memory.DrainedEarly.IsWithin(next)) return new(DecisionKind.PutBack, view.Memory.DrainedEarly);
 

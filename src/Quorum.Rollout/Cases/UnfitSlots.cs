@@ -24,7 +24,7 @@ internal static class UnfitSlots
         return new Decision(DecisionKind.Wait, failure.On, WaitFor.Recovery, why, Until: settledAt);
     }
 
-    public static Decision? NeedAWayOut(RollView view)
+    public static Decision? RollBackOrHalt(RollView view)
     {
         var unfit = view.Unfit & view.Up;
         if (unfit.IsEmpty || !HasWork(view)) return null;
@@ -32,19 +32,19 @@ internal static class UnfitSlots
         var finding = AllRules.KeepsShards.Check(view, SlotSet.Empty);
         if (finding is null) return null;
 
-        return TurnsBack(view, unfit)
+        return RollsBack(view, unfit)
             ? new Decision(DecisionKind.TurnBack, unfit, Why: finding)
             : Decider.Halt(finding, unfit);
     }
 
-    private static bool TurnsBack(RollView view, SlotSet unfit)
+    private static bool RollsBack(RollView view, SlotSet unfit)
     {
         var record = view.Record;
-        var mayTurnBack = view.Policy.AutomaticRollback
+        var mayRollBack = view.Policy.AutomaticRollback
             && record is { Direction: RollDirection.Forward, ChangesRoles: false }
             && view.MayGoBack
             && !view.Goal.Refreshes;
-        if (!mayTurnBack) return false;
+        if (!mayRollBack) return false;
 
         var withPreviousRevision = (unfit & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
         return !withPreviousRevision.IsEmpty;

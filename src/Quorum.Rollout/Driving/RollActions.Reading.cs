@@ -47,7 +47,7 @@ internal sealed partial class RollActions
         if (_record is null && _ecs.Unread is null)
         {
             _record = RollRecords.For(_stored, Goal, _ecs, _cluster, now, world.Chance());
-            if (policy.TakesBack && !RollRecords.GoesOn(_stored, Goal)) _record = WayBack.Of(_record, Goal);
+            if (policy.TakesBack && !RollRecords.GoesOn(_stored, Goal)) _record = RollbackRecord.Of(_record, Goal);
             if (_record.Direction == RollDirection.Back) Goal = _forward.Back(_record);
         }
         var record = _record ?? _stored ?? new RollRecord { RollId = "", Fingerprint = "" };

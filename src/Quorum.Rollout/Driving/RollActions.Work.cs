@@ -21,7 +21,7 @@ internal sealed partial class RollActions
         if (wait.Why is { AwaitsWork: true } why) Memory = await _work.NoteAsync(why, Memory, _cluster, cancellation);
 
         var isDue = wait.MayWaitForMoves && observation.At - _measuredAt >= MeasureEvery;
-        if (!isDue || !MovesInTheWay.Of(new RollView(observation, Goal, policy)).Any()) return;
+        if (!isDue || !BlockingMoves.Of(new RollView(observation, Goal, policy)).Any()) return;
 
         _measuredAt = observation.At;
         Memory = Memory with { BytesLeft = await BytesLeftAsync(cancellation) };
@@ -32,7 +32,7 @@ internal sealed partial class RollActions
         // Read the remaining bytes again, because cancelling a relocation that has just finished would remove a started replica.
         var view = new RollView(observation, Goal, policy);
         var left = view.Memory.BytesLeft is null ? [] : await BytesLeftAsync(CancellationToken.None);
-        foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(MovesInTheWay.LongOnes(view, left)))
+        foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(BlockingMoves.LongMoves(view, left)))
         {
             RequireFresh(observation);
             try

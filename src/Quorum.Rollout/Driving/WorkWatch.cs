@@ -12,7 +12,7 @@ internal sealed class WorkWatch(RollWorld world)
     /// How often to poll for progress. The interval is long because the request goes to every data node. Most waits finish before the first
     /// poll.
     /// </summary>
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>
     /// Identifies the current wait. Tracking restarts after a new wait reason, an action or a change of the awaited backup, but not after a
@@ -20,7 +20,7 @@ internal sealed class WorkWatch(RollWorld world)
     /// </summary>
     private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
     private Dictionary<string, WorkDone>? _done;
-    private DateTimeOffset _lookedAt;
+    private DateTimeOffset _polledAt;
     private CopyMeter _meter = new(world.Clock);
 
     /// <returns>The roll's memory, with an updated progress time if the work has progressed.</returns>
@@ -28,13 +28,13 @@ internal sealed class WorkWatch(RollWorld world)
     {
         var now = world.Clock.Now;
         var wait = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
-        if (_wait != wait) (_wait, _done, _lookedAt, _meter) = (wait, null, now, new(world.Clock));
-        if (now - _lookedAt < LookEvery) return memory;
+        if (_wait != wait) (_wait, _done, _polledAt, _meter) = (wait, null, now, new(world.Clock));
+        if (now - _polledAt < PollEvery) return memory;
 
         var done = await ReadAsync(cluster, cancellation);
         var before = _done ?? done;
         _done = done.Where(work => before.ContainsKey(work.Key)).ToDictionary();
-        _lookedAt = now;
+        _polledAt = now;
 
         var sum = _done.Values.Aggregate(default(WorkDone), (all, work) => all.Plus(work));
         if (sum.Total > 0) world.Events.Progressed(_meter.Describe(new("Elasticsearch", "copying"), sum.Copied, sum.Total));

@@ -3,7 +3,7 @@ namespace Quorum.Rollout.Observing;
 /// <summary>What one node reports about itself, without contacting the master.</summary>
 /// <param name="Node">The node's index among the nodes that can be queried.</param>
 /// <param name="Knows">The number of nodes in this node's copy of the cluster state. It is 1 until the node has joined.</param>
-internal sealed record NodeAnswer(int Node, string? ClusterUuid = null, bool HasMaster = false, int Knows = 0)
+internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool HasMaster = false, int Knows = 0)
 {
     /// <summary>Why the query of this node failed, or null if it succeeded.</summary>
     public string? Trouble { get; init; }
@@ -15,13 +15,13 @@ internal sealed record NodeAnswer(int Node, string? ClusterUuid = null, bool Has
 /// <summary>Finds a node whose view represents the cluster, because each node reports only its own view.</summary>
 /// <param name="Nodes">The number of nodes that can be queried.</param>
 /// <param name="Answers">The responses of the nodes that were queried.</param>
-internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeAnswer> Answers)
+internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers)
 {
     /// <summary>
     /// Returns a node that has a master and is in the largest cluster that any node knows. It is null while that
     /// cluster has no master.
     /// </summary>
-    public NodeAnswer? Member
+    public NodeResponse? Member
     {
         get
         {
@@ -49,12 +49,12 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeAnswer> Answers)
         {
             if (Member is not null) return null;
 
-            var answering = Answers.Count(answer => answer.Trouble is null || answer.RefusesLogin);
+            var responding = Answers.Count(answer => answer.Trouble is null || answer.RefusesLogin);
             var troubled = Answers.FirstOrDefault(answer => answer.Trouble is not null);
             var why = troubled is null ? "" : $" ({troubled.Trouble})";
-            return answering == 0
+            return responding == 0
                 ? $"none of {Nodes} nodes responds{why}"
-                : $"there is no elected master: {answering} of {Nodes} nodes respond, and none of them reports a master{why}";
+                : $"there is no elected master: {responding} of {Nodes} nodes respond, and none of them reports a master{why}";
         }
     }
 }

@@ -10,7 +10,7 @@ internal static class Departures
 {
     public static ReshapeDecision? SlotsAreStopping(ReshapeView view)
     {
-        var slots = view.Ending & (view.Shape.Leaving | view.Marks.All);
+        var slots = view.ShuttingDown & (view.Shape.Leaving | view.Marks.All);
         if (slots.IsEmpty) return null;
 
         var patience = view.Policy.StopTimeout + view.Policy.StopGrace;

@@ -23,7 +23,7 @@ internal static class InnerRoll
         var members = view.Shape.Staying | (view.ToStop & running) | decision.Slots;
         if (decision.Kind == ReshapeKind.Revive) return GoalWith(view, members - view.Slots.Missing, held: members);
 
-        var waitingForRoles = view.Changing - decision.Slots - WithNothingToGiveUp(view, last);
+        var waitingForRoles = view.Changing - decision.Slots - ChangingImmediately(view, last);
         return GoalWith(view, members, held: view.Shape.Leaving | waitingForRoles);
     }
 
@@ -65,7 +65,7 @@ internal static class InnerRoll
     /// that fail to start do, because their turn would never come. Such a slot still waits if its vote is needed, or if its volume may hold
     /// shards that its new roles do not allow.
     /// </summary>
-    private static SlotSet WithNothingToGiveUp(ReshapeView view, RollRecord? last)
+    private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
     {
         if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.Changing : SlotSet.Empty;
 
@@ -96,11 +96,11 @@ internal static class InnerRoll
     private static Goal GoalWith(ReshapeView view, SlotSet members, SlotSet held)
     {
         var slots = members.AsEnumerable()
-            .Select(slot => held.Contains(slot) ? AsItIs(view, slot) : view.Goal.Slots[slot]);
+            .Select(slot => held.Contains(slot) ? WithCurrentRevision(view, slot) : view.Goal.Slots[slot]);
         return new Goal(view.Goal.ClusterName, slots);
     }
 
-    private static RollSlot AsItIs(ReshapeView view, int slot)
+    private static RollSlot WithCurrentRevision(ReshapeView view, int slot)
     {
         var planned = view.Goal.Slots[slot];
         var version = view.Slots.Ecs.Slots[slot].Version;

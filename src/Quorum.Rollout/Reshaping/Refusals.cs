@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using static Quorum.Foundation.Words;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Reshaping;
 
@@ -97,13 +97,13 @@ internal static class Refusals
     /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
     private static IEnumerable<Finding> DataHasNoPlace(ReshapeView view)
     {
-        var found = new Room(view, view.Present, view.Declared, SlotSet.Empty).Lacks();
+        var found = new Room(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
 
         var layout = view.Present;
         foreach (var slot in view.InOrder(view.Changing))
         {
             if (found.Count == 0 && view.MustBeEmptied(slot))
-                found = new Room(view, layout, layout, SlotSet.Of(slot)).Lacks();
+                found = new Room(view, layout, layout, SlotSet.Of(slot)).FindShortages();
             layout = layout.With(slot, view.Declared[slot]);
         }
 

@@ -6,7 +6,7 @@ namespace Quorum.Rollout.Reshaping;
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
     private readonly HashSet<ReshapeKind> _done = [];
-    private readonly LeftFiles _leftFiles = new(shape.Staying - shape.Goal.Data);
+    private readonly LeftoverShardFiles _leftFiles = new(shape.Staying - shape.Goal.Data);
     private readonly WorkWatch _work = new(world);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
     private string? _bootstrapped;
@@ -141,7 +141,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
             case ReshapeKind.EndDrain:
                 if (marks.FiltersBeyond(slots))
                     yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.Filtered & slots), token);
-                foreach (var stray in marks.RecordsBeyond(slots & (shape.Leaving | view.Ending)))
+                foreach (var stray in marks.RecordsBeyond(slots & (shape.Leaving | view.ShuttingDown)))
                     yield return token => world.Elasticsearch.DeleteShutdownRecordAsync(stray.NodeId, token);
                 break;
 

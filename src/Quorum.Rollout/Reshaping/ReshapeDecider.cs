@@ -65,7 +65,7 @@ internal static class ReshapeDecider
     /// </summary>
     private static Finding? OutOfTime(ReshapeView view, ReshapeDecision decision)
     {
-        if (view.Policy.StopsAt is null || !view.Ending.IsEmpty) return null;
+        if (view.Policy.StopsAt is null || !view.ShuttingDown.IsEmpty) return null;
 
         return decision.Kind switch
         {

@@ -15,7 +15,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private RollWorld _ports = null!;
     private RollLock _lock = null!;
     private ReshapeActions _actions = null!;
-    private string? _lastTold;
+    private string? _lastReported;
     private int _actionCount;
     private bool _hasCalledBeforeFirstStep;
 
@@ -38,7 +38,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             throw new RollCancelledException(
-                _lastTold is null ? "cancelled before anything was done" : $"cancelled at: {_lastTold}");
+                _lastReported is null ? "cancelled before anything was done" : $"cancelled at: {_lastReported}");
         }
         finally
         {
@@ -90,7 +90,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
             return null;
         }
 
-        Tell(view, decision);
+        Report(view, decision);
         switch (decision.Kind)
         {
             case ReshapeKind.Complete:
@@ -146,8 +146,8 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         if (isAllDone) return End(roll.End);
 
         // Continue even if the needed slots failed to start, because the next decision reports what the cluster lacks.
-        var goesOn = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
-        return goesOn ? null : End(roll.End);
+        var continues = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
+        return continues ? null : End(roll.End);
     }
 
     private RollDriver DriverFor(ReshapeView view, Goal goal)
@@ -207,14 +207,14 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    private void Tell(ReshapeView view, ReshapeDecision decision)
+    private void Report(ReshapeView view, ReshapeDecision decision)
     {
         _actions.Decided(view, decision);
         if (!_reshapes && decision.Kind != ReshapeKind.Wait) return;
 
         var text = decision.Explain(view.Shape);
-        if (text != _lastTold) world.Decided?.Invoke(decision, text);
-        _lastTold = text;
+        if (text != _lastReported) world.Decided?.Invoke(decision, text);
+        _lastReported = text;
     }
 
     private Task PauseAsync(TimeSpan waited, CancellationToken cancellation) =>

@@ -29,11 +29,11 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 
         var isBlind = cluster.Unread is not null && !(view.Changing | view.ToStop).IsEmpty;
         var refusals = isBlind ? [HaltReason.ClusterUnreadable(cluster.Unread!)] : Reshaping.Refusals.Of(view);
-        var steps = Way(view).Where(step => !step.Slots.IsEmpty).Select(step => Describe(view, step, last));
+        var steps = PlannedDecisions(view).Where(step => !step.Slots.IsEmpty).Select(step => Describe(view, step, last));
         return new(refusals, [.. steps]);
     }
 
-    private static IEnumerable<ReshapeDecision> Way(ReshapeView view)
+    private static IEnumerable<ReshapeDecision> PlannedDecisions(ReshapeView view)
     {
         // These two steps undo what an interrupted run began for a shape that is no longer declared.
         var departing = view.Changing | view.Shape.Leaving;

@@ -1,7 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Rollout.Rules;
 using static Quorum.Foundation.Words;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Reshaping;
 

@@ -63,7 +63,7 @@ internal sealed class ReshapeView
     public SlotSet ToStop => Shape.Leaving - Slots.Missing - Slots.Stopped - Slots.Stopping;
 
     /// <summary>Slots that were told to stop, and whose task or node is still there.</summary>
-    public SlotSet Ending => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
+    public SlotSet ShuttingDown => Slots.Stopping | ((Slots.Missing | Slots.Stopped) & Cluster.Joined);
 
     public SlotSet LosingVote =>
         (Present.Serving(SlotRoles.Master) - Declared.Serving(SlotRoles.Master)) & (Changing | ToStop);

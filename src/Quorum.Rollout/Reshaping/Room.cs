@@ -29,7 +29,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         return names.Count > MostNames ? $"{shown} indices" : shown;
     }
 
-    public List<Finding> Lacks()
+    public List<Finding> FindShortages()
     {
         var pools = Pools();
         var findings = new List<Finding>();
@@ -109,7 +109,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
 
         // Indices with the same obstacle, such as those from one template, share one finding.
         return from index in moving
-               let obstacle = Against(index, Admitted(open, index.First().Filter))
+               let obstacle = FindObstacle(index, Admitted(open, index.First().Filter))
                where obstacle is not null
                group index.First() by obstacle.Value into same
                select new Finding(
@@ -135,7 +135,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
             "declare more slots for the tier, or first raise that setting");
     }
 
-    private (string Name, string Why)? Against(IGrouping<string, ShardView> index, Pool admitted)
+    private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool admitted)
     {
         var shard = index.First();
         var copies = Copies(index);

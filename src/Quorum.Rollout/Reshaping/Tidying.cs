@@ -9,7 +9,7 @@ internal static class Tidying
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
     {
         // No exclusion is kept before the first roll of a run, because that roll waits until every master may vote.
-        var excluded = view.HasRolled ? AtWork(view) & view.LosingVote : SlotSet.Empty;
+        var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
         return Keep(view, Draining(view), excluded);
     }
 
@@ -26,10 +26,10 @@ internal static class Tidying
         return Keep(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
     }
 
-    private static SlotSet AtWork(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
+    private static SlotSet InProgress(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
 
     private static SlotSet Draining(ReshapeView view) =>
-        AtWork(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
+        InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
     /// Removes Quorum's filters, shutdown records and exclusions from all but the given slots. A node that is stopping always keeps them,
@@ -38,11 +38,11 @@ internal static class Tidying
     private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
     {
         var marks = view.Marks;
-        var kept = draining | view.Ending;
-        var keptRecords = kept & (view.Shape.Leaving | view.Ending);
+        var kept = draining | view.ShuttingDown;
+        var keptRecords = kept & (view.Shape.Leaving | view.ShuttingDown);
         if (marks.FiltersBeyond(kept) || marks.RecordsBeyond(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
 
-        if (!marks.ExcludesBeyond(excluded | view.Ending)) return null;
+        if (!marks.ExcludesBeyond(excluded | view.ShuttingDown)) return null;
 
         var theirs = ReshapeReason.ExclusionOfOthers(view);
         if (theirs is not null) return ReshapeDecider.Wait(view, theirs, view.Policy.ShortBudget);

@@ -1,5 +1,5 @@
 using static Quorum.Foundation.Words;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Rules;
 

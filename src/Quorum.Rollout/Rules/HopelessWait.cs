@@ -34,8 +34,8 @@ internal static class HopelessWait
     private static Finding? CopiesWithoutAPlace(RollView view)
     {
         // A rollback may restore the node attributes that a filter requires.
-        var goesBack = view.Record.Direction == RollDirection.Back || view.Policy.TakesBack;
-        if (goesBack || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
+        var isRollback = view.Record.Direction == RollDirection.Back || view.Policy.TakesBack;
+        if (isRollback || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
 
         var cramped = PlacementRules.FindLacking(view);
         if (cramped is null || view.Cluster.Shrinking.Contains(cramped.Index)) return null;

@@ -1,7 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Rollout.Versions;
 using static Quorum.Foundation.Words;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Rules;
 

@@ -6,8 +6,8 @@ namespace Quorum.Rollout.Rules;
 
 /// <summary>An index whose allocation settings allow too few nodes for its shard copies.</summary>
 /// <param name="Why">A message that names the setting and the number of copies that it allows.</param>
-/// <param name="Cure">The request that resets the setting.</param>
-internal sealed record CrampedIndex(string Index, string Why, string Cure);
+/// <param name="ResetRequest">The request that resets the setting.</param>
+internal sealed record ConstrainedIndex(string Index, string Why, string ResetRequest);
 
 /// <summary>
 /// Finds shard copies that would stay unassigned after a restart. Elasticsearch leaves a copy on a node that a setting forbids if no other
@@ -32,7 +32,7 @@ internal static class PlacementRules
 
         return new(
             $"some shard copies of {cramped.Index} would stay unassigned after a restart: {cramped.Why}",
-            $"{HowToFree(cramped)}, then {Advice.Again}\n{WaysOut.OrSkip(Name)}")
+            $"{HowToFree(cramped)}, then {Advice.Again}\n{RuleAdvice.OrSkip(Name)}")
         {
             IsPassing = view.Cluster.Shrinking.Contains(cramped.Index),
         };
@@ -41,23 +41,23 @@ internal static class PlacementRules
     /// <summary>Returns true when the index's tier and filters admit the slot.</summary>
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
-    public static string HowToFree(CrampedIndex cramped) => cramped.Cure.Contains(ShrinkPin, StringComparison.Ordinal)
+    public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
         ? $"check whether a shrink added the setting: GET /{cramped.Index}/_ilm/explain; if the shrink has failed, note the value, and "
-            + $"set it again before you retry the shrink. Unless a shrink is running, remove the setting: {cramped.Cure}"
-        : $"when no shrink needs the setting any more, change it or reset it: {cramped.Cure}";
+            + $"set it again before you retry the shrink. Unless a shrink is running, remove the setting: {cramped.ResetRequest}"
+        : $"when no shrink needs the setting any more, change it or reset it: {cramped.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
-    public static CrampedIndex? Find(RollView view, SlotSet restarting) =>
+    public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
         Find(view, (shards, barred) => shards.Any(shard => shard.Placed.Overlaps(barred & restarting)))
         ?? OverClusterLimit(view, restarting);
 
     /// <summary>Finds an index that lacks copies now, because of its settings.</summary>
-    public static CrampedIndex? FindLacking(RollView view) =>
+    public static ConstrainedIndex? FindLacking(RollView view) =>
         Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
     /// <param name="matters">Selects the indices to check. It receives an index's shards and the slots that its settings exclude or that
     /// exceed its limit.</param>
-    private static CrampedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
+    private static ConstrainedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
     {
         if (!view.Cluster.Shards.Any(HasPlacement)) return null;
 
@@ -84,7 +84,7 @@ internal static class PlacementRules
     private static bool HasPlacement(ShardView shard) =>
         !shard.LacksReplica && (shard.Filter is not null || shard.MostPerNode is not null || !shard.Tiers.IsEmpty);
 
-    private static CrampedIndex? TooFewPlaces(RollView view, List<ShardView> shards, SlotSet tier, SlotSet admitted)
+    private static ConstrainedIndex? TooFewPlaces(RollView view, List<ShardView> shards, SlotSet tier, SlotSet admitted)
     {
         var first = shards[0];
         var copies = first.Copies.Length;
@@ -108,14 +108,14 @@ internal static class PlacementRules
         var why = $"index.{Limit}={most} leaves room for only {fit} of {all} copies";
         return new(first.Index, why, Reset(first.Index, [$"index.{Limit}"]));
 
-        CrampedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
+        ConstrainedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
             $"{setting} allows {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
                 + $"which leaves room for only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")}",
             Reset(first.Index, names));
     }
 
-    private static CrampedIndex? OverClusterLimit(RollView view, SlotSet restarting)
+    private static ConstrainedIndex? OverClusterLimit(RollView view, SlotSet restarting)
     {
         if (view.Cluster.MostPerNode is not { } most) return null;
 

@@ -1,6 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout.Observing;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Rules;
 
@@ -87,19 +87,19 @@ internal static class ShardRules
             && !view.Goal.Refreshes;
         var state = isNew ? "joined with the new revision" : "is in the cluster";
         var what = $"{view.NameOf(slot)} {state}, but cannot take";
-        var orBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
+        var orRollBack = isNew && view.MayGoBack && !view.Record.ChangesRoles ? $"; or roll back: {Advice.Rollback}" : "";
 
         if (Barring(view, slot) is { } barring)
         {
             return new(
                 $"{what} {barring.Shard.Index} any more: the node does not match {barring.Filter}",
-                ChangeOneOfThem(barring.Shard) + orBack);
+                ChangeAttributeOrFilter(barring.Shard) + orRollBack);
         }
 
         var shard = Failed(view).First(each => each.Failure!.On.Contains(slot));
         return new(
             $"{what} shard {shard}: {shard.Failure!.Reason}",
-            $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orBack}\n"
+            $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orRollBack}\n"
                 + $"otherwise {TryAgain}");
     }
 
@@ -120,14 +120,14 @@ internal static class ShardRules
 
                 return new(
                     $"{planned.Name} holds shard {shard}, but its new node.attr settings would not match {filter}",
-                    ChangeOneOfThem(shard));
+                    ChangeAttributeOrFilter(shard));
             }
         }
 
         return null;
     }
 
-    private static string ChangeOneOfThem(ShardView shard) =>
+    private static string ChangeAttributeOrFilter(ShardView shard) =>
         $"keep the attribute as it was, or first change the filter (PUT /{shard.Index}/_settings) "
             + $"so that it allows both the old and the new value; then run {Advice.Deploy}; {OrSkip(Name)}";
 }

@@ -1,6 +1,6 @@
 using Quorum.Foundation;
 using static Quorum.Foundation.Words;
-using static Quorum.Rollout.Rules.WaysOut;
+using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Rules;
 

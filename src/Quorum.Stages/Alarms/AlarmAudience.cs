@@ -22,7 +22,7 @@ internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList
     /// <summary>
     /// The addresses that get no alarms. Every mail has an unsubscribe link, and AWS notifies nobody else when it is used.
     /// </summary>
-    public IReadOnlyList<Ending> Endings => [.. NotReached.Select(EndingOf)];
+    public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
 
     private IEnumerable<string> NotReached => Wanted.Except(Reached, StringComparer.OrdinalIgnoreCase);
 
@@ -36,7 +36,7 @@ internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList
     private bool IsListed(string address) =>
         Subscribers.Any(each => each.Name.Equals(address, StringComparison.OrdinalIgnoreCase));
 
-    private Ending EndingOf(string address)
+    private ExpiringItem ExpiryOf(string address)
     {
         const string confirm = "open the link in the mail from AWS Notifications";
         Remedy subscribe = $"{Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";

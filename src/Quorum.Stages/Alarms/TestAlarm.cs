@@ -47,8 +47,8 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
 
     private async Task<JsonNode> FindAsync()
     {
-        var answer = await CallAsync("DescribeAlarms", new() { ["AlarmNamePrefix"] = name });
-        return Items(answer, "MetricAlarms").Find(alarm => $"{alarm["AlarmName"]}" == name)
+        var response = await CallAsync("DescribeAlarms", new() { ["AlarmNamePrefix"] = name });
+        return Items(response, "MetricAlarms").Find(alarm => $"{alarm["AlarmName"]}" == name)
             ?? throw new StageException(
                 $"There is no alarm {name}. Quorum deploys the test alarm only when the alarms have a recipient.",
                 $"set \"alarmEmails\" or \"alarmTopicArn\" in InfraOptions, then run {Advice.DeployNewOption}");
@@ -61,7 +61,7 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     private async Task<List<string>> WaitForReportsAsync(string reason, List<string> topics)
     {
         var wait = new Wait("CloudWatch to send the alarm", Limit, Pause, clock);
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var actions = await ActionsSinceAsync(reason);
             var reports = topics
@@ -82,8 +82,8 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     /// </summary>
     private async Task<List<string>> ActionsSinceAsync(string reason)
     {
-        var asked = new JsonObject { ["AlarmName"] = name, ["ScanBy"] = "TimestampDescending" };
-        var history = Items(await CallAsync("DescribeAlarmHistory", asked), "AlarmHistoryItems")
+        var request = new JsonObject { ["AlarmName"] = name, ["ScanBy"] = "TimestampDescending" };
+        var history = Items(await CallAsync("DescribeAlarmHistory", request), "AlarmHistoryItems")
             .ToLookup(item => $"{item["HistoryItemType"]}");
         var raised = history["StateUpdate"]
             .LastOrDefault(item => $"{item["HistoryData"]}".Contains(reason, StringComparison.Ordinal));
@@ -93,10 +93,10 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
         return [.. since.Select(item => $"{item["HistorySummary"]}")];
     }
 
-    private Task<JsonNode> CallAsync(string operation, JsonObject asked) => AwsFailures.Explain(
+    private Task<JsonNode> CallAsync(string operation, JsonObject request) => AwsFailures.Explain(
         $"The alarm {name} could not be tested",
         $"cloudwatch:{operation}",
-        () => CloudWatchCall.SendAsync(aws, operation, asked, cancellation));
+        () => CloudWatchCall.SendAsync(aws, operation, request, cancellation));
 
     private static double TimeOf(JsonNode item) => (double)item["Timestamp"]!;
 

@@ -133,7 +133,7 @@ internal sealed class Growth
     private double SpreadRelativeToDaily(int cycle)
     {
         var window = Window(cycle);
-        return Spread(cycle, window) / Spread(Day, window, forgiven: Day);
+        return Spread(cycle, window) / Spread(Day, window, ignoredOutliers: Day);
     }
 
     /// <summary>
@@ -141,15 +141,15 @@ internal sealed class Growth
     /// </summary>
     private static int Window(int cycle) => Math.Max(Week, 2 * cycle + Day);
 
-    /// <param name="forgiven">The number of outliers to ignore.</param>
+    /// <param name="ignoredOutliers">The number of outliers to ignore.</param>
     /// <returns>NaN when too much data is missing.</returns>
-    private double Spread(int cycle, int window, int forgiven = 0)
+    private double Spread(int cycle, int window, int ignoredOutliers = 0)
     {
         var rises = Rises(cycle, window);
         if (rises.Length < cycle) return double.NaN;
 
         var median = Median(rises);
-        var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(forgiven);
+        var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
 
         // The added 1 hides differences of less than a byte, which come from rounding to whole bytes.
         return 1 + distances.Sum() / rises.Length;

@@ -35,7 +35,7 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
             if (forecast.AdvisedGiB is not null)
                 _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
 
-            room.Add(forecast.Tell(settings.Infra.NodeGroups.Length > 0, Price));
+            room.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, Price));
         }
 
         return room;
@@ -82,7 +82,7 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
     {
         if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
 
-        return $"this role may not call {SlotMetrics.Right}; Quorum's roles get that permission when an administrator deploys";
+        return $"this role may not call {SlotMetrics.Permission}; Quorum's roles get that permission when an administrator deploys";
     }
 
     private string Price(int gib)
@@ -90,6 +90,6 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
         if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
 
         var otherRegion = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
-        return Prices.SayChange(gib * perGiB) + otherRegion;
+        return Prices.FormatChange(gib * perGiB) + otherRegion;
     }
 }

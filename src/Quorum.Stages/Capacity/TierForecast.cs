@@ -44,7 +44,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
     /// <param name="price">Returns the cost of a number of additional GiB, as text.</param>
-    public TierRoom Tell(bool hasGroups, Func<int, string> price)
+    public TierRoom ToReport(bool hasGroups, Func<int, string> price)
     {
         var days = DaysUntil(Tier.Limit);
         var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;

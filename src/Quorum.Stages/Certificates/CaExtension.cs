@@ -29,12 +29,12 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
         // A rotation that was interrupted before its first step leaves an unused CA, which may be as old as the CA being replaced.
         await ExtendAsync(names.NextCa, cancellation);
 
-        using var made = CertificateAuthority.Create(names.ClusterName, clock.Now);
-        var published = await PublishedAsync(cancellation) with { Cluster = made.CertificatePem };
+        using var created = CertificateAuthority.Create(names.ClusterName, clock.Now);
+        var published = await PublishedAsync(cancellation) with { Cluster = created.CertificatePem };
 
         // Write the key last, because a later run that finds the key assumes that the CA has been published.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
-        await store.WriteSecretAsync(names.CurrentCa, made.ToPem(), overwrite: true, cancellation);
+        await store.WriteSecretAsync(names.CurrentCa, created.ToPem(), overwrite: true, cancellation);
     }
 
     /// <returns>The CA's new certificate, or null when SSM lacks its key.</returns>
@@ -42,8 +42,8 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     {
         if (await store.ReadAsync(name, cancellation) is not { } pem) return null;
 
-        using var former = CertificateAuthority.Read(pem);
-        using var extended = former.Extend(clock.Now);
+        using var previous = CertificateAuthority.Read(pem);
+        using var extended = previous.Extend(clock.Now);
         await store.WriteSecretAsync(name, extended.ToPem(), overwrite: true, cancellation);
         return extended.CertificatePem;
     }

@@ -17,7 +17,7 @@ internal sealed class CertificateReader(
 {
     /// <param name="ecs">The services of the present slots, if the caller has read them already.</param>
     /// <returns>Null for a cluster without TLS, and while its CA is not published.</returns>
-    public async Task<CertificateLives?> ReadAsync(CancellationToken cancellation, EcsSnapshot? ecs = null)
+    public async Task<CertificateDates?> ReadAsync(CancellationToken cancellation, EcsSnapshot? ecs = null)
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is not { } text) return null;
 
@@ -27,8 +27,8 @@ internal sealed class CertificateReader(
 
         // A rotation appends its new CA to the bundle before it records its first step. The new CA signs only from the second roll on.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
-        var signed = state.Signed ?? Signing.Along(ca);
-        var formerSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.Along(cas[0]) : null;
+        var signed = state.Signed ?? Signing.FromCa(ca);
+        var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.FromCa(cas[0]) : null;
 
         var goal = site.Present;
         ecs ??= await AwsFailures.Explain(
@@ -41,13 +41,13 @@ internal sealed class CertificateReader(
         {
             var revision = service.Task?.TaskDefinition ?? service.TaskDefinition!;
             var https = published.Https.Length == 0 ? null : await HttpsOrNullAsync(revision);
-            var isFormer = formerSigned is not null && await HasFormerGenerationAsync(state, slot.Name, revision, cancellation);
+            var isPrevious = previousSigned is not null && await HasPreviousGenerationAsync(state, slot.Name, revision, cancellation);
             var started = service.Task?.StartedAt;
-            var ends = (isFormer ? formerSigned! : signed).EndsFor(started);
-            slots.Add(new(slot.Name, ends, https) { Started = started, HasFormerGeneration = isFormer });
+            var expires = (isPrevious ? previousSigned! : signed).ExpiryFor(started);
+            slots.Add(new(slot.Name, expires, https) { Started = started, HasFormerGeneration = isPrevious });
         }
 
-        return new(clock.Now, state, signed, ca, slots) { FormerSigned = formerSigned, WhyHttpsIsUnread = whyUnread };
+        return new(clock.Now, state, signed, ca, slots) { FormerSigned = previousSigned, WhyHttpsIsUnread = whyUnread };
 
         async Task<CertificateLife?> HttpsOrNullAsync(string revision)
         {
@@ -78,7 +78,7 @@ internal sealed class CertificateReader(
         return chain is null ? null : CertificateLife.ShortestOf($"{chain}\n{root}");
     }
 
-    private async Task<bool> HasFormerGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)
+    private async Task<bool> HasPreviousGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)
     {
         var parameter = await ParameterAsync(revision, TaskSecrets.CertificateVariable, cancellation);
         return parameter?.EndsWith(names.Certificate(state.Certificates - 1, slot), StringComparison.Ordinal) == true;

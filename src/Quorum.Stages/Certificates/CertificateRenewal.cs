@@ -28,12 +28,12 @@ internal sealed class CertificateRenewal(
     /// Compares the recorded expiry dates with the certificates in SSM, and corrects the record. The two differ if a renewal was
     /// interrupted, if <c>tls/state</c> was lost, or if somebody stored a certificate manually.
     /// </summary>
-    public async Task<CertificateLives?> CorrectDatesAsync(CancellationToken cancellation)
+    public async Task<CertificateDates?> CorrectDatesAsync(CancellationToken cancellation)
     {
         if (await reader.ReadAsync(cancellation) is not { } lives) return null;
 
         lives = await CorrectAsync(lives, lives.Generation, lives.Signed, cancellation);
-        return lives.FormerSigned is { } former ? await CorrectAsync(lives, lives.FormerGeneration, former, cancellation) : lives;
+        return lives.FormerSigned is { } previous ? await CorrectAsync(lives, lives.FormerGeneration, previous, cancellation) : lives;
     }
 
     /// <exception cref="StageException">A certificate has expired, so no roll can succeed.</exception>
@@ -61,14 +61,14 @@ internal sealed class CertificateRenewal(
         if (lives.IsCaDue)
         {
             lives = await ExtendAsync(lives, cancellation);
-            done.Add($"the CA is now valid until {Ending.Day(lives.Ca.Ends)}");
+            done.Add($"the CA is now valid until {ExpiringItem.Day(lives.Ca.Ends)}");
         }
 
         if (lives.AreNodesDue)
         {
             if (lives.AreStale) lives = await SignAsync(lives, cancellation);
             await SaveAsync(lives, lives.State with { Renewal = lives.NextRenewal }, cancellation);
-            done.Add($"the nodes' certificates are now valid until {Ending.Day(lives.Signed.Ends)}");
+            done.Add($"the nodes' certificates are now valid until {ExpiringItem.Day(lives.Signed.Ends)}");
         }
 
         return new(done);
@@ -76,14 +76,14 @@ internal sealed class CertificateRenewal(
 
     /// <summary>Renews the certificates early, because a roll restarts the nodes anyway. If this fails, the roll still continues.</summary>
     /// <returns>Null for a cluster without TLS, and after a failure.</returns>
-    public async Task<CertificateLives?> FreshenAsync(CancellationToken cancellation)
+    public async Task<CertificateDates?> FreshenAsync(CancellationToken cancellation)
     {
         try
         {
             if (await reader.ReadAsync(cancellation) is not { } lives) return null;
             if (lives.AreStale && await material.HasCaKeyAsync(lives.State, cancellation)) lives = await SignAsync(lives, cancellation);
 
-            return await RestoreFormerAsync(lives, cancellation);
+            return await RestorePreviousAsync(lives, cancellation);
         }
         catch (StageException failure)
         {
@@ -93,10 +93,10 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>Makes all certificates in SSM valid again. Every slot keeps its revision, so an interrupted roll can resume.</summary>
-    public async Task<CertificateLives> RestoreAsync(CertificateLives lives, CancellationToken cancellation) =>
-        await RestoreFormerAsync(await RestorePresentAsync(lives, cancellation), cancellation);
+    public async Task<CertificateDates> RestoreAsync(CertificateDates lives, CancellationToken cancellation) =>
+        await RestorePreviousAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
-    private async Task<CertificateLives> CorrectAsync(CertificateLives lives, int generation, Signing noted, CancellationToken cancellation)
+    private async Task<CertificateDates> CorrectAsync(CertificateDates lives, int generation, Signing noted, CancellationToken cancellation)
     {
         var stored = await material.LifeAsync(generation, cancellation);
         if (stored is null || (stored.Ends - noted.Ends).Duration() < Tolerance) return lives;
@@ -108,7 +108,7 @@ internal sealed class CertificateRenewal(
     /// Renews the current certificates. If the CA's key is missing, the CA is replaced immediately, because a gradual rotation needs
     /// reachable nodes. If a rotation has already begun, its new CA is used, since applications may have loaded that CA.
     /// </summary>
-    private async Task<CertificateLives> RestorePresentAsync(CertificateLives lives, CancellationToken cancellation)
+    private async Task<CertificateDates> RestorePresentAsync(CertificateDates lives, CancellationToken cancellation)
     {
         if (!lives.AreStale && !lives.IsCaDue) return lives;
 
@@ -135,18 +135,18 @@ internal sealed class CertificateRenewal(
     /// Replaces the previous generation of certificates if it has expired. A rotation's second roll still needs that generation for slots
     /// that have not restarted yet, and for a rollback.
     /// </summary>
-    private async Task<CertificateLives> RestoreFormerAsync(CertificateLives lives, CancellationToken cancellation) =>
+    private async Task<CertificateDates> RestorePreviousAsync(CertificateDates lives, CancellationToken cancellation) =>
         lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;
 
-    private async Task<CertificateLives> ReplaceAsync(CertificateLives lives, int generation, CancellationToken cancellation)
+    private async Task<CertificateDates> ReplaceAsync(CertificateDates lives, int generation, CancellationToken cancellation)
     {
         if (await material.ReplaceAsync(generation, cancellation) is not { } stored) return lives;
 
-        Progress.Report(new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {Ending.Day(stored.Ends)}"));
+        Progress.Report(new(Subject, "replaced", Detail: $"signed by the rotation's new CA, valid until {ExpiringItem.Day(stored.Ends)}"));
         return await SaveAsync(lives, lives.With(stored, generation), cancellation);
     }
 
-    private async Task<CertificateLives> ExtendAsync(CertificateLives lives, CancellationToken cancellation)
+    private async Task<CertificateDates> ExtendAsync(CertificateDates lives, CancellationToken cancellation)
     {
         // Record the old expiry date first, because it cannot be recovered once the CA is extended.
         lives = await SaveAsync(lives, lives.State with { FormerCaEnds = lives.Ca.Ends }, cancellation);
@@ -154,18 +154,18 @@ internal sealed class CertificateRenewal(
         CasChanged();
 
         lives = (await reader.ReadAsync(cancellation))!;
-        Progress.Report(new("CA", "extended", Detail: $"until {Ending.Day(lives.Ca.Ends)}, with the same key"));
+        Progress.Report(new("CA", "extended", Detail: $"until {ExpiringItem.Day(lives.Ca.Ends)}, with the same key"));
         return lives;
     }
 
-    private async Task<CertificateLives> SignAsync(CertificateLives lives, CancellationToken cancellation)
+    private async Task<CertificateDates> SignAsync(CertificateDates lives, CancellationToken cancellation)
     {
         var stored = await material.SignAgainAsync(lives.State, cancellation);
-        Progress.Report(new(Subject, "renewed", Detail: $"valid until {Ending.Day(stored.Ends)}"));
+        Progress.Report(new(Subject, "renewed", Detail: $"valid until {ExpiringItem.Day(stored.Ends)}"));
         return await SaveAsync(lives, lives.With(stored, lives.Generation), cancellation);
     }
 
-    private async Task<CertificateLives> SaveAsync(CertificateLives lives, TlsState state, CancellationToken cancellation)
+    private async Task<CertificateDates> SaveAsync(CertificateDates lives, TlsState state, CancellationToken cancellation)
     {
         if (state == lives.State) return lives;
 

@@ -17,27 +17,27 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// <returns>Names of the created parameters; empty when nothing was missing.</returns>
     public async Task<IReadOnlyList<string>> EnsureAsync(CancellationToken cancellation)
     {
-        var made = new List<string>();
+        var created = new List<string>();
         var state = await StateAsync(cancellation);
         var there = await store.NamesAsync(names.Path, cancellation);
-        if (!there.Contains(names.ElasticPassword) && await MakeElasticPasswordAsync(state, cancellation))
-            made.Add(names.ElasticPassword);
-        made.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
-        made.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, there, cancellation));
+        if (!there.Contains(names.ElasticPassword) && await CreateElasticPasswordAsync(state, cancellation))
+            created.Add(names.ElasticPassword);
+        created.AddRange(await SecureSettings.EnsureEncryptionAsync(store, names, there, cancellation));
+        created.AddRange(await new RescueLogin(store, names).EnsureAsync(state ?? TlsState.First, there, cancellation));
         var generation = (state ?? TlsState.First).Certificates;
         var slots = WithoutCertificate(generation, there);
         if (slots.Count > 0 || !there.Contains(names.TrustedCas))
         {
             // Reuse the CA if slots already have certificates. No node would trust a new CA without a rotation.
-            using var ca = await CaAsync(state, made, cancellation);
+            using var ca = await CaAsync(state, created, cancellation);
             if (!there.Contains(names.TrustedCas) && await TrustAsync(ca, state, cancellation))
-                made.Add(names.TrustedCas);
+                created.Add(names.TrustedCas);
             foreach (var slot in slots) await IssueAsync(ca, generation, slot, there, cancellation);
-            made.AddRange(slots.Select(slot => names.Certificate(generation, slot.Name)));
+            created.AddRange(slots.Select(slot => names.Certificate(generation, slot.Name)));
         }
         if (state is null && await store.WriteAsync(names.TlsState, TlsState.First.ToText(), overwrite: false, cancellation))
-            made.Add(names.TlsState);
-        return made;
+            created.Add(names.TlsState);
+        return created;
     }
 
     /// <exception cref="StageException">A slot lacks its certificate or key, so it would not start again once it is stopped.</exception>
@@ -89,7 +89,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// </summary>
     internal async Task<CertificateLife?> LifeAsync(int generation, CancellationToken cancellation)
     {
-        var pems = await SideBySide.ReadAsync(
+        var pems = await ConcurrentReads.ReadAsync(
             infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
         return CertificateLife.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }
@@ -102,7 +102,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
     {
         await RequireCertificatesAsync(cancellation);
-        using var ca = await CaAsync(state, made: [], cancellation);
+        using var ca = await CaAsync(state, created: [], cancellation);
         var now = clock.Now;
         var signed = "";
         foreach (var slot in infra.Slots)
@@ -144,7 +144,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// Creates the missing password of <c>elastic</c> immediately, because no task starts without it. An existing cluster does not know
     /// this password yet, so it is also stored as the next password, which <see cref="ClusterUsers"/> applies later.
     /// </summary>
-    private async Task<bool> MakeElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
+    private async Task<bool> CreateElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
     {
         var password = Passwords.Make();
         if (state is not null)
@@ -186,13 +186,13 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
     }
 
-    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> made, CancellationToken cancellation)
+    private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> created, CancellationToken cancellation)
     {
         var pem = await SignerAsync(state, cancellation);
         if (state is null)
         {
             using var ca = CertificateAuthority.Create(infra.ClusterName, clock.Now);
-            if (await store.WriteSecretAsync(names.CurrentCa, ca.ToPem(), overwrite: false, cancellation)) made.Add(names.CurrentCa);
+            if (await store.WriteSecretAsync(names.CurrentCa, ca.ToPem(), overwrite: false, cancellation)) created.Add(names.CurrentCa);
             pem = await store.ReadAsync(names.CurrentCa, cancellation);
         }
         return CertificateAuthority.Read(

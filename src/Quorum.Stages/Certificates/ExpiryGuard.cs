@@ -10,7 +10,7 @@ namespace Quorum.Certificates;
 internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClock clock) : IEcsPort
 {
     /// <summary>How soon to retry when the expiry dates could not be read, so that one failure does not disable the check.</summary>
-    private static readonly TimeSpan Unknown = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(10);
 
     /// <summary>Null until the dates are read.</summary>
     private DateTimeOffset? _validUntil;
@@ -22,7 +22,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
         var lives = await renewal.FreshenAsync(cancellation);
         if (lives?.Expired is { } expired) throw new RefusedPortException($"no node may restart, because {expired}");
 
-        _validUntil = lives?.FirstEnd ?? clock.Now + Unknown;
+        _validUntil = lives?.FirstEnd ?? clock.Now + RetryInterval;
     }
 
     public ValueTask<EcsSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => ecs.ReadAsync(goal, cancellation);

@@ -46,7 +46,7 @@ internal sealed record RenewCertificatesCommand : Command
         await slots.StartAsync(started, revisions);
 
         var restarted = started.IsEmpty ? "no slot had to restart" : $"restarted {cluster.PresentGoal.Names(started)}";
-        var outcome = StageOutcome.Changed(Name, $"{restarted}; {LastUntil(after.Signed.Ends)}");
+        var outcome = StageOutcome.Changed(Name, $"{restarted}; {ValidUntil(after.Signed.Ends)}");
         cluster.ForgetLogins();
         outcome = await new SynonymReload(cluster).AddToAsync(outcome, run.Cancellation);
 
@@ -69,13 +69,13 @@ internal sealed record RenewCertificatesCommand : Command
         return StageOutcome.Planned(Name, $"would issue valid certificates, and restart {names} at the same time");
     }
 
-    private static string LastUntil(DateTimeOffset ends) => $"the nodes' certificates are valid until {Ending.Day(ends)}";
+    private static string ValidUntil(DateTimeOffset expires) => $"the nodes' certificates are valid until {ExpiringItem.Day(expires)}";
 
     private static StageException WithoutTls() =>
         new("This cluster has no certificates to renew.", $"create the cluster first with {Advice.Deploy}");
 
     private static async Task<SlotSet> ExpiredAsync(
-        ProvisionedCluster cluster, CertificateLives lives, CancellationToken cancellation)
+        ProvisionedCluster cluster, CertificateDates lives, CancellationToken cancellation)
     {
         var names = lives.ExpiredSlots;
 
@@ -91,7 +91,7 @@ internal sealed record RenewCertificatesCommand : Command
     {
         try
         {
-            return await cluster.WhyAwayAsync(cancellation) is { } why && CertificateCheck.SaysExpired(why);
+            return await cluster.WhyAwayAsync(cancellation) is { } why && CertificateCheck.ReportsExpiry(why);
         }
         catch (ElasticsearchException)
         {
@@ -118,9 +118,9 @@ internal sealed record RenewCertificatesCommand : Command
         return cluster.Kibana is null ? outcome : outcome.Advising($"to restart Kibana with the new CA, run {Advice.Deploy}");
     }
 
-    private StageOutcome NothingExpired(CertificateLives lives)
+    private StageOutcome NothingExpired(CertificateDates lives)
     {
-        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {LastUntil(lives.NodesEnd)}");
-        return outcome.Advising($"on or after {Ending.Day(lives.NodesDueFrom)}, renew them without an outage with {Advice.Deploy}");
+        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {ValidUntil(lives.NodesEnd)}");
+        return outcome.Advising($"on or after {ExpiringItem.Day(lives.NodesDueFrom)}, renew them without an outage with {Advice.Deploy}");
     }
 }

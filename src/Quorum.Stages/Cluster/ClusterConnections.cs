@@ -46,22 +46,22 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     /// <summary>
     /// True when there is no tunnel, so each request is a RunCommand. The value is known after
-    /// <see cref="ChooseWayAsync"/>.
+    /// <see cref="ChooseAccessMethodAsync"/>.
     /// </summary>
-    public bool ByCommands => ThroughSsm && !context.Tunnels.Work;
+    public bool UsesRunCommand => ThroughSsm && !context.Tunnels.AreAvailable;
 
     /// <summary>The record of tunnel outages, or null if requests do not use tunnels.</summary>
-    public TunnelOutages? Outages => ThroughSsm && context.Tunnels.Work ? context.Tunnels.Outages : null;
+    public TunnelOutages? Outages => ThroughSsm && context.Tunnels.AreAvailable ? context.Tunnels.Outages : null;
 
     public BastionLookup Bastion => context.Bastion;
 
-    private bool MayChoose => ByCommands && context.Settings.SessionPlugin != SessionPlugin.None;
+    private bool MayChoose => UsesRunCommand && context.Settings.SessionPlugin != SessionPlugin.None;
 
     /// <summary>
     /// Chooses between tunnel and RunCommand. This also happens automatically when a login or the node list is requested. The choice is
     /// deferred until a slot has a host name, because the bastion resolves the name as soon as a session starts.
     /// </summary>
-    public async Task ChooseWayAsync(CancellationToken cancellation)
+    public async Task ChooseAccessMethodAsync(CancellationToken cancellation)
     {
         if (MayChoose) await ReachableByNameAsync(cancellation);
     }
@@ -77,7 +77,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         if (named.Count == 0 || !MayChoose) return named;
 
         await context.Tunnels.ChooseAsync(named[0].HostName, context.Say, cancellation);
-        if (!ByCommands) ForgetShared();
+        if (!UsesRunCommand) ForgetShared();
         return named;
     }
 
@@ -85,7 +85,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     /// <returns>Null when the cluster has no security.</returns>
     public async Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation)
     {
-        await ChooseWayAsync(cancellation);
+        await ChooseAccessMethodAsync(cancellation);
         if (_logins.TryGetValue(use, out var known)) return known;
 
         var login = await secrets.Logins.ReadAsync(use, cancellation);
@@ -121,7 +121,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     {
         if (!ThroughSsm) return ReachDirectly(login, toBalancer);
 
-        return ByCommands ? ReachByCommands(login, toBalancer) : ReachByTunnel(login, toBalancer);
+        return UsesRunCommand ? ReachByCommands(login, toBalancer) : ReachByTunnel(login, toBalancer);
     }
 
     /// <summary>
@@ -159,12 +159,12 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
 
     private SsmAccess ReachByCommands(ClusterLogin? login, bool toBalancer)
     {
-        var looksOnly = login is not null && SmokeDocument.Users.Contains(login.User);
+        var isReadOnly = login is not null && SmokeDocument.Users.Contains(login.User);
         var options = new SsmAccessOptions(login?.User, login?.PasswordParameter, login?.CaParameter)
         {
             // A read-only user is not permitted to run arbitrary scripts on the bastion, so it uses a fixed SSM document.
-            Document = looksOnly ? SmokeDocument.Name(context.Settings.ClusterName) : null,
-            Tell = context.Say,
+            Document = isReadOnly ? SmokeDocument.Name(context.Settings.ClusterName) : null,
+            Notify = context.Say,
         };
         return new SsmAccess(
             context.Aws.Ssm,
@@ -178,11 +178,11 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     {
         if (!ThroughSsm) return new();
 
-        return new() { AttemptTimeout = ByCommands ? SsmAttempt : TunnelAttempt };
+        return new() { AttemptTimeout = UsesRunCommand ? SsmAttempt : TunnelAttempt };
     }
 
-    private HttpMessageInvoker Announcing(HttpMessageHandler way) =>
-        new(new ElasticsearchChanges(context.Aws.Changes) { InnerHandler = way });
+    private HttpMessageInvoker Announcing(HttpMessageHandler handler) =>
+        new(new ElasticsearchChanges(context.Aws.Changes) { InnerHandler = handler });
 
     private HttpMessageInvoker Shared(ClusterLogin? login)
     {

@@ -26,9 +26,9 @@ internal static class ClusterExtensions
                 BeforeUpdate = beforeUpdate,
                 Fit = context.Fit,
                 Replaced = new(() => context.Aws.Ec2, context.Settings),
-                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).AreWholeAsync),
+                Volumes = new(() => context.Aws.Ec2, context.Settings, new OtherCopies(context).AreCompleteAsync),
                 RecordedRelease = async cancellation => (await context.Deployed.ReadAsync(cancellation)).Stack?.Release,
-                IsWholeWithout = new OtherCopies(context).AreWholeAsync,
+                IsCompleteWithout = new OtherCopies(context).AreCompleteAsync,
             };
 
         /// <summary>Checks that the stack is the right one, for a command that does not otherwise read the cluster.</summary>

@@ -9,7 +9,7 @@ namespace Quorum.Cluster;
 internal sealed class OtherCopies(StageContext context)
 {
     /// <returns>False if a shard has no other copy, or if the shards cannot be listed, for example because there is no master.</returns>
-    public async Task<bool> AreWholeAsync(IReadOnlyCollection<string> without, CancellationToken cancellation)
+    public async Task<bool> AreCompleteAsync(IReadOnlyCollection<string> without, CancellationToken cancellation)
     {
         try
         {

@@ -55,7 +55,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     {
         // RunCommand clients are reused, because a new client needs a second or two to find a cluster member.
         var key = (login, string.Join(' ', nodes));
-        if (_clients.GetValueOrDefault(key) is { ByCommands: true } known) return known;
+        if (_clients.GetValueOrDefault(key) is { UsesRunCommand: true } known) return known;
 
         var client = Connections.Client(login, nodes);
         _clients[key] = client;

@@ -19,7 +19,7 @@ internal static class StartingCopies
         ProvisionedCluster cluster, Func<Observation, bool> isFit, CancellationToken cancellation)
     {
         Observation? seen = null;
-        await foreach (var _ in new Wait("shard copies that are starting", Limit, Pause, cluster.Context.Clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("shard copies that are starting", Limit, Pause, cluster.Context.Clock).PollsAsync(cancellation))
         {
             seen = await cluster.ObserveAsync(cancellation);
             if (isFit(seen) || !seen.Cluster.Shards.Any(IsStarting)) break;

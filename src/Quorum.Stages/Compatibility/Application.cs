@@ -16,6 +16,6 @@ public sealed class Application(
     public static StageOutcome Preview(AccountRequest request) => LoginCommand.Preview(request);
 
     public Task<StageOutcome> RunAsync(CancellationToken cancellation) =>
-        new SingleRun(context, cluster) { Display = new() { WhenSaid = say } }
+        new SingleRun(context, cluster) { Display = new() { OnMessage = say } }
             .RunAsync(LoginCommand.For(request), cancellation);
 }

@@ -25,7 +25,7 @@ public sealed class BuildImage(StageContext context)
             .RunAsync(new BuildImageCommand(), cancellation);
 
     public Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation) =>
-        Image.LookAsync(cancellation);
+        Image.FindInRegistryAsync(cancellation);
 
     public Task<string> TagAsync(CancellationToken cancellation, bool mustBePinned = false) =>
         Image.TagAsync(cancellation, mustBePinned);

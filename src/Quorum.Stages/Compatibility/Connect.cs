@@ -13,5 +13,5 @@ public sealed class Connect(
     private readonly ConnectCommand _command = new($"{ConnectOptions.ReadPort(port, account)}", account);
 
     public Task<StageOutcome> RunAsync(CancellationToken cancellation) =>
-        new SingleRun(context, cluster) { Display = new() { WhenSaid = say } }.RunAsync(_command, cancellation);
+        new SingleRun(context, cluster) { Display = new() { OnMessage = say } }.RunAsync(_command, cancellation);
 }

@@ -24,7 +24,7 @@ public sealed class Deployment(QuorumSettings settings, IClock clock, Action<Sta
             new RollServiceCommand(),
             new SmokeTestClusterCommand(settings.Root, Since: null, settings.WriteProbe),
         ];
-        var display = new ProgramDisplay(progress) { WhenEnded = stageEnded };
+        var display = new ProgramDisplay(progress) { OnCompleted = stageEnded };
 
         await using var runner = new CommandRunner(settings, clock, stages, display);
         foreach (var stage in stages) await runner.RunAsync(stage, cancellation);

@@ -27,7 +27,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
 
     public bool Confirmed(DestroyPlan plan, string? given)
     {
-        var output = new ProgramDisplay { WhenSaid = line => Console.WriteLine(line) };
+        var output = new ProgramDisplay { OnMessage = line => Console.WriteLine(line) };
         return new DestroyCommand(_named, given).IsConfirmed(plan, context.Settings.ClusterName, output);
     }
 

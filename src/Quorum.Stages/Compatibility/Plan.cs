@@ -10,5 +10,5 @@ public sealed class Plan(StageContext context)
     private readonly DeploymentPlanner _planner = new(context);
 
     public Task<DeploymentPlan> RunAsync(string? since, CancellationToken cancellation) =>
-        _planner.MakeAsync(since, cancellation);
+        _planner.CreateAsync(since, cancellation);
 }

@@ -9,6 +9,6 @@ namespace Quorum.Pipeline;
 public sealed class RecentLogs(ProvisionedCluster cluster, string? slot)
 {
     public Task RunAsync(Action<string> print, Action<string> remark, CancellationToken cancellation) =>
-        new SingleRun(cluster.Context, cluster) { Display = new() { WhenPrinted = print, WhenSaid = remark } }
+        new SingleRun(cluster.Context, cluster) { Display = new() { OnData = print, OnMessage = remark } }
             .RunAsync(new LogsCommand(slot), cancellation);
 }

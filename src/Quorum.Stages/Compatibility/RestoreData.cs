@@ -17,10 +17,10 @@ public sealed class RestoreData(
     private RestoreDataCommand Command => RestoreDataCommand.For(request) with { Confirm = Confirm };
 
     public Task<StageOutcome> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        new SingleRun(context, cluster) { Display = new(progress) { WhenSaid = say } }
+        new SingleRun(context, cluster) { Display = new(progress) { OnMessage = say } }
             .RunAsync(Command, cancellation);
 
     public Task<StageOutcome> PreviewAsync(CancellationToken cancellation) =>
-        new SingleRun(context, cluster) { Display = new() { WhenSaid = say }, DryRun = true }
+        new SingleRun(context, cluster) { Display = new() { OnMessage = say }, DryRun = true }
             .RunAsync(Command, cancellation);
 }

@@ -42,8 +42,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     {
         // An account always counts as created by Quorum, whether it came from a file or from a command.
         var isAccount = change.Id.Kind == Kind.User;
-        var isMade = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
-        return new(change.Id, isMade, change.Receipt?.Declared ?? Receipt.Pending);
+        var isCreated = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
+        return new(change.Id, isCreated, change.Receipt?.Declared ?? Receipt.Pending);
     }
 
     private static Receipt? FinalReceipt(Change change, ClusterContent? applied)

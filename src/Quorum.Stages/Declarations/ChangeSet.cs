@@ -104,7 +104,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     public static ChangeSet Between(
         ClusterContent content, IReadOnlyList<Definition> declared, ProfileNames? profiles = null)
     {
-        declared = [.. declared.Select(definition => DeclaredUsers.WithKeptRights(definition, content))];
+        declared = [.. declared.Select(definition => DeclaredUsers.WithKeptPermissions(definition, content))];
 
         var after = content.Stored.Where(pair => !pair.Value.IsDisabled).ToDictionary();
         foreach (var definition in declared) after[definition.Id] = definition;
@@ -116,7 +116,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .ToList();
         var removals = Removals(content, declaredIds, after, profiles);
         var byHand = content.Stored.Values
-            .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticsOwn.Includes(stored))
+            .Where(stored => !stored.IsBuiltIn && !stored.IsDisabled && !ElasticManaged.Includes(stored))
             .Select(stored => stored.Id)
             .Except(declaredIds)
             .Except(content.Receipts.Keys);
@@ -154,7 +154,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (receipt is null) return To(Verb.Adopt, "it was made by hand, and is managed by its file from now on");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
-        if (Drift.ToMend(stored, content) is { } drift) return To(Verb.Update, drift);
+        if (Drift.RepairReason(stored, content) is { } drift) return To(Verb.Update, drift);
         if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
         return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
 

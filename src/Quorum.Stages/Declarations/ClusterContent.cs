@@ -133,7 +133,7 @@ internal sealed partial class ClusterContent
 
     private async Task ReadSettingsAndReceiptsAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var settings = await client.GivenSettingsAsync(cancellation);
+        var settings = await client.ExplicitSettingsAsync(cancellation);
         foreach (var (name, value) in settings["transient"] as JsonObject ?? []) Transient[name] = value;
         foreach (var (name, value) in settings["persistent"] as JsonObject ?? [])
         {
@@ -175,16 +175,16 @@ internal sealed partial class ClusterContent
 
     private async Task ReadDefinitionsAsync(ElasticsearchClient client, Kind kind, CancellationToken cancellation)
     {
-        var answer = kind == Kind.Script
+        var response = kind == Kind.Script
             ? await client.StoredScriptsAsync(cancellation)
             : await client.DefinitionsAsync(kind.Api, cancellation);
-        if (answer is null)
+        if (response is null)
         {
             Unsupported.Add(kind);
             return;
         }
 
-        var definitions = kind.Read(answer);
+        var definitions = kind.Read(response);
         if (kind == Kind.User) definitions = DeclaredUsers.Join(definitions, this);
         foreach (var definition in definitions) Stored[definition.Id] = definition;
     }
@@ -197,8 +197,8 @@ internal sealed partial class ClusterContent
 
     private async Task ReadLicenceAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var answer = await client.DefinitionsAsync("/_license", cancellation);
-        IsBasic = answer?["license"]?["type"]?.ToString() is null or "basic";
+        var response = await client.DefinitionsAsync("/_license", cancellation);
+        IsBasic = response?["license"]?["type"]?.ToString() is null or "basic";
     }
 
     [GeneratedRegex(@"\.ds-(?<stream>.+?)(-\d{4}\.\d\d\.\d\d)?-\d{6}\z")]

@@ -45,13 +45,13 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// Chooses the permissions of an application whose entry does not set <c>rights</c>. An application that got the wide permissions from
     /// an earlier release keeps them. All others get the narrow permissions.
     /// </summary>
-    public static Definition WithKeptRights(Definition definition, ClusterContent content)
+    public static Definition WithKeptPermissions(Definition definition, ClusterContent content)
     {
-        if (definition.Account is not { KeepsItsRights: true } account) return definition;
+        if (definition.Account is not { KeepsItsPermissions: true } account) return definition;
 
         var stored = content.Stored.GetValueOrDefault(new(Kind.Role, account.OwnRole!.Name));
-        var isWide = stored is not null && ApplicationRole.RightsOf(stored.Body) == ApplicationRights.Wide;
-        var kept = account.WithRights(isWide ? ApplicationRights.Wide : ApplicationRights.Narrow);
+        var isWide = stored is not null && ApplicationRole.PermissionsOf(stored.Body) == ApplicationRights.Wide;
+        var kept = account.WithPermissions(isWide ? ApplicationRights.Wide : ApplicationRights.Narrow);
         return definition with { Account = kept, Body = Body(kept) };
     }
 
@@ -60,7 +60,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     /// </summary>
     public static IEnumerable<Definition> Join(IEnumerable<Definition> users, ClusterContent content)
     {
-        foreach (var account in users.GroupBy(user => MarkOf(user) ?? FormerAccountOf(user, content)))
+        foreach (var account in users.GroupBy(user => MarkOf(user) ?? AccountOfUnmarked(user, content)))
         {
             if (account.Key is null)
             {
@@ -87,7 +87,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
 
     /// <summary>Returns the account of a user that has lost Quorum's metadata, if Deploy created an account with a matching name.</summary>
-    private static string? FormerAccountOf(Definition user, ClusterContent content)
+    private static string? AccountOfUnmarked(Definition user, ClusterContent content)
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
 
@@ -135,7 +135,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         foreach (var change in set.Changes.Where(change => change.Acts))
         {
             await InitialPasswordAsync(change, cancellation);
-            foreach (var user in change.Stored?.UnmarkedUsers ?? []) await RequireOursAsync(user, change, cancellation);
+            foreach (var user in change.Stored?.UnmarkedUsers ?? []) await RequireQuorumUserAsync(user, change, cancellation);
         }
     }
 
@@ -170,8 +170,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
         // Replace the entire role, because somebody may have added a kind of privilege that Account does not model.
         var roleName = account.OwnRole?.Name ?? account.Roles.FirstOrDefault(role => new Id(Kind.Role, role).IsQuorums);
-        if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject rights)
-            await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, rights, cancellation);
+        if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject permissions)
+            await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);
 
         // Deploy updates the API keys of all logins afterwards, because a changed role affects them too.
         await _accounts.EnsurePasswordAsync(account, cancellation);
@@ -179,7 +179,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Refuses to take over a user that Quorum did not create. Such a user is recognized by having no password in SSM.</summary>
-    private async Task RequireOursAsync(string user, Change change, CancellationToken cancellation)
+    private async Task RequireQuorumUserAsync(string user, Change change, CancellationToken cancellation)
     {
         if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
 

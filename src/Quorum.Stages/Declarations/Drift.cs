@@ -7,7 +7,7 @@ namespace Quorum.Declarations;
 internal static class Drift
 {
     /// <returns>The reason why Deploy must repair the user, or null if no repair is needed.</returns>
-    public static string? ToMend(Definition stored, ClusterContent content)
+    public static string? RepairReason(Definition stored, ClusterContent content)
     {
         if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand";
 
@@ -51,7 +51,7 @@ internal static class Drift
     {
         if (stored is null) return "it was deleted by hand";
 
-        return ToMend(stored, content) ?? (stored.Hash == receipt.Stored ? null : "it was changed by hand");
+        return RepairReason(stored, content) ?? (stored.Hash == receipt.Stored ? null : "it was changed by hand");
     }
 
     private static Problem? Disabled(string user)

@@ -34,15 +34,15 @@ internal sealed record ExportCommand : Command
         }
 
         var warnings = leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text));
-        return Outcome(files.Count, write).With([.. warnings, .. NotOfPeople(content, declared)]);
+        return Outcome(files.Count, write).With([.. warnings, .. CreatedByElastic(content, declared)]);
     }
 
     /// <summary>
     /// Lists the definitions that are skipped because Elasticsearch or Kibana created them, although they are not marked as built in.
     /// </summary>
-    private static IEnumerable<KeyValuePair<string, string>> NotOfPeople(ClusterContent content, List<Id> declared) =>
+    private static IEnumerable<KeyValuePair<string, string>> CreatedByElastic(ClusterContent content, List<Id> declared) =>
         from stored in content.Stored.Values
-        where !stored.IsBuiltIn && ElasticsOwn.Includes(stored) && !declared.Contains(stored.Id)
+        where !stored.IsBuiltIn && ElasticManaged.Includes(stored) && !declared.Contains(stored.Id)
         select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana created it");
 
     private StageOutcome Outcome(int files, bool write)

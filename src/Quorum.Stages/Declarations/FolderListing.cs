@@ -141,7 +141,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         // Report a typo only if the file also exists without the suffix, because many suffixes resemble a profile name by chance.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
         var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
-        var meant = profiles.LongOrShortFor(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
+        var meant = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
         if (meant is null && !ProfileNames.IsUsual(suffix)) return;
 
         var problem = $"there is no profile {suffix}, so this file applies to all profiles, under the name {file.Name}";

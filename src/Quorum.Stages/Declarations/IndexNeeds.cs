@@ -20,8 +20,8 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
             group index.Name by id;
 
         // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
-        var answers = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
-        return [.. uses.Where((_, place) => answers[place] is not { Count: > 0 })];
+        var responses = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
+        return [.. uses.Where((_, place) => responses[place] is not { Count: > 0 })];
     }
 
     /// <summary>

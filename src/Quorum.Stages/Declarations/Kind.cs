@@ -47,11 +47,11 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
     public bool IsPlain(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Returns the definitions in a GET response, each in the form that a PUT accepts.</summary>
-    public IEnumerable<Definition> Read(JsonObject answer)
+    public IEnumerable<Definition> Read(JsonObject response)
     {
-        var entries = answer[$"{Wrapper}s"] is JsonArray list
+        var entries = response[$"{Wrapper}s"] is JsonArray list
             ? list.Select(entry => KeyValuePair.Create($"{entry!["name"]}", (JsonNode?)entry))
-            : answer;
+            : response;
 
         foreach (var (name, entry) in entries)
         {

@@ -85,7 +85,7 @@ internal sealed class Objections
 
     private void CheckUserNames(Definition user)
     {
-        var taken = ClusterAccounts.Twins(user.Id.Name)
+        var taken = ClusterAccounts.UserNamesOf(user.Id.Name)
             .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
         foreach (var name in taken)
         {
@@ -144,7 +144,7 @@ internal sealed class Objections
             Add(isCertain ? Refusals : Warnings, role, problem.What, problem.Remedy);
     }
 
-    private static JsonArray IndexRights(Definition role) => role.Body["indices"] as JsonArray ?? [];
+    private static JsonArray IndexPermissions(Definition role) => role.Body["indices"] as JsonArray ?? [];
 
     private void CheckName(Definition definition, string name, string what, Vocabulary known)
     {
@@ -174,7 +174,7 @@ internal sealed class Objections
     private static string? PaidFeature(Definition definition)
     {
         if (definition.Id.Kind == Kind.Role)
-            return IndexRights(definition).Any(LimitsFieldsOrDocuments) ? "field and document level security" : null;
+            return IndexPermissions(definition).Any(LimitsFieldsOrDocuments) ? "field and document level security" : null;
 
         if (definition.Id.Kind == Kind.Pipeline)
         {
@@ -190,10 +190,10 @@ internal sealed class Objections
     /// Returns whether the entry uses field or document level security. Granting all fields, as roles created in Kibana do, needs no
     /// licence and does not count.
     /// </summary>
-    private static bool LimitsFieldsOrDocuments(JsonNode? rights)
+    private static bool LimitsFieldsOrDocuments(JsonNode? entry)
     {
-        if ($"{rights?["query"]}".Length > 0) return true;
-        if (rights?["field_security"] is not { } fields) return false;
+        if ($"{entry?["query"]}".Length > 0) return true;
+        if (entry?["field_security"] is not { } fields) return false;
 
         return !JsonTree.Texts(fields["grant"]).SequenceEqual(["*"]) || JsonTree.Texts(fields["except"]).Any();
     }

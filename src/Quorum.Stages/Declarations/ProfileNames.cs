@@ -34,7 +34,7 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
         .MaxBy(profile => profile.Length);
 
     /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
-    public string? LongOrShortFor(string word) => Known.FirstOrDefault(SameAs(word).Contains);
+    public string? SynonymOf(string word) => Known.FirstOrDefault(SameAs(word).Contains);
 
     /// <summary>Ranks the files of one definition by their profile. The file with the highest rank is used.</summary>
     /// <returns>A negative rank for a profile that is not part of this run.</returns>

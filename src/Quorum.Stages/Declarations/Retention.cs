@@ -91,7 +91,7 @@ internal static class Retention
 
     private static double Amount(string? text, double withoutIt)
     {
-        var amount = text is null ? null : EsValue.Whole(text) ?? EsValue.Milliseconds(text);
+        var amount = text is null ? null : EsValue.Integer(text) ?? EsValue.Milliseconds(text);
         return amount is null or < 0 ? withoutIt : amount.Value;
     }
 }

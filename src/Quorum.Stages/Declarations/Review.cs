@@ -34,7 +34,7 @@ internal sealed partial class Review(SourceFile file, Version version)
     public Definition? Read(Id id, JsonNode? body)
     {
         CheckName(id, body);
-        if (id.Kind == Kind.Role && body is JsonObject role) RoleReview.Mend(role);
+        if (id.Kind == Kind.Role && body is JsonObject role) RoleReview.Normalize(role);
         if (!_fields.Check(body, $"{id}", Bodies[id.Kind])) return null;
 
         var definition = new Definition(id, body!, file.PlaceOf(body!)) { Version = version };

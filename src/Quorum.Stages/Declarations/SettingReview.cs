@@ -82,7 +82,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         var isEverChangeable = ChangeableSettings.InAnyVersion(name);
         if (IsOneOf(AlwaysStatic, name) && !isEverChangeable) return Static;
         if (!_known.Has(name)) return JudgeUnknown(name, value);
-        if (_known.TakesOnTrust(name)) return JudgeOfModule(name);
+        if (_known.AcceptsUnchecked(name)) return JudgeOfModule(name);
 
         var isCertain = HasOwnLists || (!isEverChangeable && version < ChangeableSettings.Newest);
         if (isCertain) return Static;

@@ -62,7 +62,7 @@ internal static partial class YamlScalar
         if (text is ['0', 'o', .. var octal]) return octal.Length <= 21 ? $"{Convert.ToUInt64(octal, 8)}" : null;
 
         var culture = CultureInfo.InvariantCulture;
-        if (Int128.TryParse(text, culture, out var whole)) return whole.ToString(culture);
+        if (Int128.TryParse(text, culture, out var integer)) return integer.ToString(culture);
 
         var isFinite = double.TryParse(text, culture, out var real) && double.IsFinite(real);
         return isFinite ? JsonSerializer.Serialize(real) : null;

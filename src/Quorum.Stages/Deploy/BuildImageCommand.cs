@@ -45,8 +45,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         await AllGuards.RequireAsync(guarded, Before.Build);
 
         // Report immediately that this deployment reverts deployed commits, while the user can still stop it.
-        if (guarded.Removals is { } removals && await removals.WayBackAsync(run.Cancellation) is { } wayBack)
-            run.Output.Say($"This deployment {RemovalGuard.GoesBack} {wayBack}.");
+        if (guarded.Removals is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
+            run.Output.Say($"This deployment {RemovalGuard.GoesBack} {revertNotice}.");
 
         var (outcome, image) = await BuildAsync(
             run, run.Image, digest => declarations.CheckAsync(digest, run.Cancellation));
@@ -95,7 +95,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         }
 
 
-        var (tag, digest) = await planned.LookAsync(run.Cancellation);
+        var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(Name, $"would build {planned.Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));
@@ -115,16 +115,16 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var baseImage = input.Arguments["BASE_IMAGE"] + (image.BaseDigest is null ? " (not pinned)" : "");
         (string, string)[] facts = [("tag", image.Tag), ("base", baseImage), ("platform", planned.Settings.Platform)];
 
-        StageRun<BuiltImage> made;
+        StageRun<BuiltImage> built;
         if (digest is not null)
         {
             var unchanged = StageOutcome.Unchanged(Name, InRegistry, [.. facts, ("digest", digest)]);
-            made = new(unchanged, image with { Digest = digest });
+            built = new(unchanged, image with { Digest = digest });
         }
-        else if (input.WhyNoEngine is not null) made = Pack(planned.Settings, image, input.WhyNoEngine, facts);
-        else made = new(await BuildOnEngineAsync(run, planned, input, facts), image);
+        else if (input.WhyNoEngine is not null) built = Pack(planned.Settings, image, input.WhyNoEngine, facts);
+        else built = new(await BuildOnEngineAsync(run, planned, input, facts), image);
 
-        return made with { Outcome = made.Outcome.With([.. planned.Source.Facts]).Warn(warnings) };
+        return built with { Outcome = built.Outcome.With([.. planned.Source.Facts]).Warn(warnings) };
     }
 
     /// <summary>Simulated nodes need only the files, so the Dockerfile is not run.</summary>

@@ -75,7 +75,7 @@ public static class GivenSettings
             // Do not report missing values, because they may be missing only as a result of a parsing error.
             var more = found
                 .Where(problem => problem.Place is not null && problem.Value.Length > 0)
-                .Where(problem => input.Problems.All(told => told.Parameter != problem.Parameter));
+                .Where(problem => input.Problems.All(reported => reported.Parameter != problem.Parameter));
             return [.. input.Problems, .. more];
         }
     }

@@ -42,10 +42,10 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         }
         catch (StageException held) when (held.IsHeldBySlot)
         {
-            var told = await ApplyAsync();
-            if (told.Count == 0) throw;
+            var messages = await ApplyAsync();
+            if (messages.Count == 0) throw;
 
-            throw With(held, string.Concat(told.Select(line => $"{Environment.NewLine}{line}")));
+            throw With(held, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         if (hasTls) await secrets.Material.EnsureAsync(cancellation);
 
         if (lost.OfTasks.Contains(TaskSecrets.BootstrappedParameter(secrets.Names.Path)))
-            await new LostFlag(context, progress).ReadBackAsync(cluster, cancellation);
+            await new BootstrapFlagRepair(context, progress).ReadBackAsync(cluster, cancellation);
 
         await LoginCopies.RestoreAsync(secrets, lost, cancellation);
         if (lost.OfLogins.Count > 0 || lost.OfTasks.Contains(secrets.Names.ElasticPassword))
@@ -63,14 +63,14 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
 
         try
         {
-            await cluster.Connections.ChooseWayAsync(cancellation);
+            await cluster.Connections.ChooseAccessMethodAsync(cancellation);
             var nodes = await cluster.NodesAsync(cancellation);
             await cluster.Secrets.Users(login => cluster.Connect(login, nodes)).EnsureAsync(cancellation);
         }
-        catch (ElasticsearchException away) when (away.IsTemporary)
+        catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // Do not fail: the nodes may be down only because they need the parameters that were just restored.
-            progress.Report(new("passwords", "the next Deploy sets them", Detail: away.Message));
+            progress.Report(new("passwords", "the next Deploy sets them", Detail: unreachable.Message));
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var restored = await new ParameterRepair(context, run.Progress).RunAsync(run.Cancellation);
 
         var guard = new SlotGuard(context);
-        var update = new StackUpdate(context, run.Progress) { IsOfADeployment = true };
+        var update = new StackUpdate(context, run.Progress) { IsPartOfDeployment = true };
         var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
         await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, run.Cancellation);
@@ -131,7 +131,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         async Task<StageOutcome> ForgetAsync()
         {
-            var dead = await new SilentInstances(run.Context).DeregisterDeadAsync(run.Cancellation);
+            var dead = await new DisconnectedInstances(run.Context).DeregisterDeadAsync(run.Cancellation);
             return dead is [] ? outcome : Changed(outcome, $"deregistered {Words.List(dead)}");
         }
     }

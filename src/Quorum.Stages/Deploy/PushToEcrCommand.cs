@@ -50,7 +50,7 @@ internal sealed record PushToEcrCommand : Command
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
             return StageOutcome.Planned(Name, $"would push what BuildImage builds: {LocalUpCommand.NotRunning}");
 
-        var (tag, digest) = await planned.LookAsync(run.Cancellation);
+        var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
             ? StageOutcome.Planned(Name, $"would push {planned.Name(tag)}", ("tag", tag))
             : StageOutcome.Unchanged(Name, InRegistry, ("tag", tag), ("digest", digest));

@@ -42,19 +42,19 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     /// Decides how to handle an interrupted rollback. If the checkout still has the configuration that was being rolled back, the
     /// deployment finishes the rollback. Otherwise the rollback is abandoned.
     /// </summary>
-    public override async Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier)
+    public override async Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier)
     {
         if (earlier.Command == Advice.Rollback.Target)
         {
             var tag = await run.Image.TagAsync(run.Cancellation);
             var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
-            if (next.IsHeld) return Meeting.Resumes;
+            if (next.IsHeld) return WorkHandling.Resumes;
 
             // The rollback was killed before it recorded which configuration it reverts, so only running Rollback again can finish it.
-            if (next.WouldBeRejected) return Meeting.Waits;
+            if (next.WouldBeRejected) return WorkHandling.Waits;
         }
 
-        return await base.MeetAsync(run, earlier);
+        return await base.HandleUnfinishedWorkAsync(run, earlier);
     }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -70,7 +70,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         // Run every check that is possible before any slot is changed.
         await held.WatchAsync(AllGuards.RequireAsync(guarded, Before.Rolling));
-        var wayBack = await removals.WayBackAsync(run.Cancellation);
+        var revertNotice = await removals.DescribeRevertAsync(run.Cancellation);
         await users.TryBeforeTheRollAsync(run.Cancellation);
         await AllGuards.RequireAsync(guarded, Before.FirstStop);
         await held.ApplyLoginsAsync();
@@ -100,7 +100,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         run.Results.Keep(new ReshapedCluster(after));
         run.Results.Keep(rolled with { After = after });
-        return GoingBack(outcome, wayBack);
+        return WithRevertNotice(outcome, revertNotice);
 
         async Task<StageOutcome> ApplyDeclarationsAsync(StageOutcome soFar)
         {
@@ -149,18 +149,18 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var outcome = rolls || declared.Changes || kibana is not null
             ? StageOutcome.Planned(Name, text.TrimEnd())
             : StageOutcome.Unchanged(Name, text.TrimEnd());
-        return GoingBack(guarded.AddTo(outcome), await removals.WayBackAsync(run.Cancellation));
+        return WithRevertNotice(guarded.AddTo(outcome), await removals.DescribeRevertAsync(run.Cancellation));
     }
 
-    private static StageOutcome GoingBack(StageOutcome outcome, string? wayBack)
+    private static StageOutcome WithRevertNotice(StageOutcome outcome, string? revertNotice)
     {
-        if (wayBack is null) return outcome;
+        if (revertNotice is null) return outcome;
 
-        var summary = $"{RemovalGuard.GoesBack} {wayBack}; {outcome.Summary}";
-        return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, wayBack);
+        var summary = $"{RemovalGuard.GoesBack} {revertNotice}; {outcome.Summary}";
+        return (outcome with { Summary = summary }).With(RemovalGuard.GoesBack, revertNotice);
     }
 
-    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, StandingRollback rollback)
+    private async Task<StageRun<RolledCluster>> HoldAsync(CommandRun run, RollbackInEffect rollback)
     {
         var rolled = await rollback.RollAsync(run, Name);
         if (await run.Context.DeployedImages.SingleAsync(run.Cancellation) is var (image, version)) run.Results.Held = new(image, version);
@@ -172,7 +172,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
         var types = new NewInstanceTypes(run.Context, cluster);
         var moving = await types.FindAsync(run.Cancellation);
-        if (await types.AreAllAsync(moving, image, run.Cancellation))
+        if (await types.CanBeSingleRollAsync(moving, image, run.Cancellation))
             return await roll.RunAsync(Name, await MoveAsync(), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
         var goal = await cluster.Site.GoalAsync(image, run.Settings.ElasticsearchVersion, register: true, run.Cancellation);

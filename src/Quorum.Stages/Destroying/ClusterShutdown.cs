@@ -30,7 +30,7 @@ internal sealed class ClusterShutdown(StageContext context)
             await SlotGuard.DeleteServiceAsync(context, service.ServiceName, cancellation);
         }
 
-        await new SilentInstances(context).DeregisterAllAsync(cancellation);
+        await new DisconnectedInstances(context).DeregisterAllAsync(cancellation);
         await WaitForTasksAsync(cancellation);
         await WaitForServicesAsync([.. services.Select(service => service.ServiceName)], cancellation);
     }

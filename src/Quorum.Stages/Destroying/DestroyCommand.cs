@@ -49,7 +49,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var plan = await teardown.PlanAsync(run.Cancellation);
         await RequireOneShapeAsync(context, stack.State.Graph, plan, run.Cancellation);
 
-        stack.Log.TellPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
+        stack.Log.ReportPlan(Teardown.StepsOf(stack.State.Graph, plan), "will");
         await NameForeignThingsAsync(run, stack.State.Graph);
         if (!IsConfirmed(plan, run.Settings.ClusterName, run.Output))
         {
@@ -66,7 +66,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
-            if (plan.EndsTheCluster) await run.Work.AimAsync(Overlaps.DeletingTheData);
+            if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingTheData);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
             // Delete Quorum's records last, because the cluster can be deployed again for as long as its volumes exist.
@@ -80,10 +80,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         }
         catch (Exception e) when (e is TransientPortException or RefusedPortException)
         {
-            const string rights =
+            const string permissions =
                 "ecs:DeleteService, ecs:DeregisterContainerInstance, ecs:Describe*, ecs:List*, ssm:DeleteParameter";
             throw new StageException(
-                $"The cluster could not be taken down: {e.Message}", AwsFailures.WayOut(e, rights), e);
+                $"The cluster could not be taken down: {e.Message}", AwsFailures.WayOut(e, permissions), e);
         }
     }
 
@@ -92,10 +92,10 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         var context = run.Context;
         var stage = new DestroyStage(context.Clock) { Clients = context.StackClients };
         var (plan, stack, unread) = await stage.PreviewAsync(run.Settings, Named, run.Cancellation);
-        if (stack is not null) new StackLog(run.Progress).TellPlan(Teardown.StepsOf(stack, plan), "would");
+        if (stack is not null) new StackLog(run.Progress).ReportPlan(Teardown.StepsOf(stack, plan), "would");
         if (stack is not null && !await context.IsLocalCloudDownAsync(run.Cancellation))
         {
-            Teardown.RequireRights(await context.StackSettingsAsync(run.Cancellation), stack, plan);
+            Teardown.RequirePermissions(await context.StackSettingsAsync(run.Cancellation), stack, plan);
             await RequireOneShapeAsync(context, stack, plan, run.Cancellation);
             await NameForeignThingsAsync(run, stack);
             await ListRemnantsAsync(run, stack, plan.Kept, "would remain");

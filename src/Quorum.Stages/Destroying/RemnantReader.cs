@@ -59,8 +59,8 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
     private async Task<Remnant[]> VolumesAsync(ResourceGraph stack, Prices prices)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{TaggedInstances.ClusterTag}", [Settings.ClusterName])] };
-        var answer = await context.Aws.Ec2.DescribeVolumesAsync(request, cancellation);
-        var bySlot = (answer.Volumes ?? [])
+        var response = await context.Aws.Ec2.DescribeVolumesAsync(request, cancellation);
+        var bySlot = (response.Volumes ?? [])
             .Where(volume => volume.State?.Value is not ("deleting" or "deleted") && !TaggedInstances.CameWithItsInstance(volume))
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag) ?? "");
 
@@ -127,6 +127,6 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
     {
         null => UnknownPrice,
         0 => "free",
-        _ => $"{Prices.Say(cost.Value)} a month at the prices of {prices.Region}",
+        _ => $"{Prices.Format(cost.Value)} a month at the prices of {prices.Region}",
     };
 }

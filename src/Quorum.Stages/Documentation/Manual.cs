@@ -19,7 +19,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     private const string OwnPageNote = "This page is about Quorum's own repository. Its commands run only there.";
 
     /// <summary>Maps the old names of merged or renamed pages to their current names.</summary>
-    private static readonly Dictionary<string, string> FormerNames = new()
+    private static readonly Dictionary<string, string> PreviousNames = new()
     {
         ["applications"] = "access",
         ["first-year"] = "access",
@@ -93,7 +93,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         var name = ManualPage.NameOf(typed);
         var found = Pages.FirstOrDefault(page => page.Name == name);
         if (found is not null) return found;
-        if (FormerNames.TryGetValue(name, out var present)) return Find(present);
+        if (PreviousNames.TryGetValue(name, out var present)) return Find(present);
 
         var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Command} {similar}\n"));
         throw new StageException($"There is no page named '{typed}'.", $"{suggestions}all pages: {Command}");

@@ -38,8 +38,8 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
     {
         LiteralInline literal => literal.Content.ToString(),
         CodeInline code => $"`{code.Content.Replace(' ', Unbreakable)}`",
-        LinkInline { Url: { } url } link when follow(url) is { } way =>
-            $"{string.Concat(link.Select(Text))} ({way.Replace(' ', Unbreakable)})",
+        LinkInline { Url: { } url } link when follow(url) is { } destination =>
+            $"{string.Concat(link.Select(Text))} ({destination.Replace(' ', Unbreakable)})",
         AutolinkInline link => link.Url,
         HtmlEntityInline entity => entity.Transcoded.ToString(),
         HtmlInline html => html.Tag == "<br>" ? " " : html.Tag,

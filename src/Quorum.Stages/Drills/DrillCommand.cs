@@ -45,7 +45,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 
         var struck = run.Work.Resumed?.Goal?.Split(' ');
         var slots = struck ?? await ChooseSlotsAsync(kind, cluster, run.Cancellation);
-        await run.Work.AimAsync(string.Join(' ', slots));
+        await run.Work.RecordGoalAsync(string.Join(' ', slots));
 
         var client = await cluster.ClientAsync(ClusterUse.Deploy, run.Cancellation);
         var nodeCount = cluster.PresentGoal.Slots.Length;

@@ -103,7 +103,7 @@ internal sealed class DrillExercise(
     /// <returns>The effect in words.</returns>
     private async Task<string> NoticedAsync(IReadOnlyDictionary<string, DateTimeOffset?> started, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait("the drill to take effect", NoticeWithin, Poll, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("the drill to take effect", NoticeWithin, Poll, clock).PollsAsync(cancellation))
         {
             await HealthAsync(cancellation);
             try

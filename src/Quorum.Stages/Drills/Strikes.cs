@@ -52,7 +52,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
 
     private async Task TerminateAsync(List<string> slots, CancellationToken cancellation)
     {
-        await new SecondVolumes(ec2, settings, cancellation).RequireNoneAsync(slots);
+        await new DuplicateVolumes(ec2, settings, cancellation).RequireNoneAsync(slots);
         try
         {
             var running = await ec2.TaggedAsync(settings.ClusterName, TaggedInstances.SlotTag, slots, ["running"], cancellation);

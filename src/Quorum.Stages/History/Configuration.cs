@@ -44,11 +44,11 @@ internal sealed class Configuration(QuorumSettings settings)
     public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
     {
         var groups = nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group);
-        return new([.. Image, .. NeedsOfTheStack(), .. groups.SelectMany(GroupItems)]);
+        return new([.. Image, .. StackItemsNeedingRoll(), .. groups.SelectMany(GroupItems)]);
     }
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
-    private IEnumerable<(Item, string)> NeedsOfTheStack()
+    private IEnumerable<(Item, string)> StackItemsNeedingRoll()
     {
         if (settings.Infra.LoadBalancer) yield return (new(ItemKind.Shape, "the health check of the load balancer"), Manifest.Hash());
         if (settings is { Cloud: CloudKind.Local, Infra.BackupBucket: not "" })

@@ -53,9 +53,10 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         ForeignChanges Across(Gap gap)
         {
-            var asked = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfEndedLogin);
+            var candidates = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfDisabledLogin);
             var common = _past.Read(gap.Since, then => then.Declared);
-            return new(gap, ThreeWay.Undone(asked, common, (removal, then) => removal.IsDeclaredBy!(then))) { IsUnread = removals is null };
+            return new(
+                gap, ThreeWay.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then))) { IsUnread = removals is null };
         }
     }
 
@@ -84,7 +85,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (part.Manifest == manifestOf(context.Wanted).Id) return [];
 
         // Changes that a user reverted by deploying an older commit no longer count as deployed.
-        if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || GoesBackOnPurpose(gap)) return [];
+        if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || IsDeliberateRevert(gap)) return [];
         if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
         // The last common commit comes first, because it explains most differences.
@@ -92,7 +93,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
     }
 
-    private bool GoesBackOnPurpose(Gap gap)
+    private bool IsDeliberateRevert(Gap gap)
     {
         if (!RunStarter.IsAPersonsChoice(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
         if (gap.MayBeOlder) return true;

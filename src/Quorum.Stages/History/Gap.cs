@@ -45,7 +45,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         {
             return isMainsWorkflow
                 ? null
-                : Asked($"Quorum cannot verify without git that this folder contains {named}", $"in a clone of the repository, {then}");
+                : PossiblyOlder(
+                    $"Quorum cannot verify without git that this folder contains {named}", $"in a clone of the repository, {then}");
         }
 
         if (checkout.Contains(newest.Id))
@@ -55,14 +56,16 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         var isOlder = newest.IsNewerThan(checkout) && (isOfMain || checkout.LeadsTo(newest.Id));
         if (isOlder && (!isMainsWorkflow || checkout.LeadsTo(newest.Id) || checkout.IsShallow()))
         {
-            var cure = isMainsWorkflow && isOfMain ? "to keep the deployed changes, do nothing: the newer commit stays deployed" : Cured();
-            return Asked($"commit {Checkout.Short(head)} is older than {named}", cure);
+            var fix = isMainsWorkflow && isOfMain
+                ? "to keep the deployed changes, do nothing: the newer commit stays deployed"
+                : UpdateAdvice();
+            return PossiblyOlder($"commit {Checkout.Short(head)} is older than {named}", fix);
         }
 
         // A workflow with a shallow clone has no history to compare. A later commit on the main branch is trusted as the team's decision.
         if (checkout.IsShallow() && isMainsWorkflow && isOfMain) return null;
 
-        var fork = checkout.ForkWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.ForkWith(deployed.Base) : null);
+        var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
         if (fork is null && checkout.IsShallow())
         {
             var unshallow = $"get the history (git fetch --unshallow; in a workflow, fetch-depth: 0), then {then}";
@@ -71,14 +74,14 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
         // means that the history was rewritten.
-        return new($"this checkout does not contain {named}", Cured())
+        return new($"this checkout does not contain {named}", UpdateAdvice())
         {
             Since = fork is not null ? [.. checkout.Changes(fork), fork] : isMainsWorkflow ? checkout.Changes(after: null) : [],
             WasAskedBefore = !isMainsWorkflow,
         };
 
         // With a detached HEAD, git pull does not work.
-        string Cured() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
+        string UpdateAdvice() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch; a squash merge also works",
             (_, false, _) => $"have commit {newest} merged, get the newer commits (git pull), then {then}",
@@ -87,16 +90,16 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         };
     }
 
-    private static Gap Asked(string why, Remedy cure) => new(why, cure) { WasAskedBefore = true, MayBeOlder = true };
+    private static Gap PossiblyOlder(string why, Remedy fix) => new(why, fix) { WasAskedBefore = true, MayBeOlder = true };
 
     private static Gap OfEdits(DeployedCommit deployed, Checkout checkout, bool isMainsWorkflow, bool areOwn, Advice then)
     {
         areOwn &= !isMainsWorkflow;
-        var cure = isMainsWorkflow
+        var fix = isMainsWorkflow
             ? "to keep the deployed changes, have those edits committed and pushed"
             : $"have those edits committed and pushed, get them (git pull), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
-        return new($"commit {deployed.Commit} was last deployed with uncommitted edits or command-line options from {whose}", cure)
+        return new($"commit {deployed.Commit} was last deployed with uncommitted edits or command-line options from {whose}", fix)
         {
             Since = [.. checkout.Changes(deployed.Newest.Id), deployed.Newest.Id],
             WasAskedBefore = !isMainsWorkflow,

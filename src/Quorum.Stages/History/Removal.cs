@@ -9,7 +9,7 @@ namespace Quorum.History;
 /// <param name="Name">The object of the action. Empty if the phrase already includes the object.</param>
 internal sealed record Removal(string Verb, string Name = "")
 {
-    public const string OfSlot = "remove the slot", OfEndedLogin = "re-enable";
+    public const string OfSlot = "remove the slot", OfDisabledLogin = "re-enable";
 
     /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
     public bool IsCut { get; init; }

@@ -108,7 +108,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     /// <summary>Checks whether deploying this checkout would revert commits that are deployed to the cluster.</summary>
     /// <returns>A phrase that can follow <see cref="GoesBack"/>, or null if no commit would be reverted.</returns>
-    public async Task<string?> WayBackAsync(CancellationToken cancellation)
+    public async Task<string?> DescribeRevertAsync(CancellationToken cancellation)
     {
         var record = (await ReadAsync(cancellation)).Deployed;
         var checkout = new Checkout(Root);
@@ -126,7 +126,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
             var isUnknown = checkout.IsShallow() || (IsMainsWorkflow && deployed.Base is null);
             if (isUnknown || checkout.Contains(deployed.Id)) return null;
 
-            var isSquashed = checkout.Changes(checkout.ForkWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
+            var isSquashed =
+                checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
             return isSquashed && deployed.Base is not null
                 ? null
                 : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit";

@@ -19,8 +19,8 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
     /// <returns>Null when the deployment may begin.</returns>
     public HeldBackException? Refusal(IReadOnlyList<ForeignChanges> parts)
     {
-        var asking = parts.Where(part => part.Removals.Count > 0 && !IsConsented(part)).ToList();
-        if (asking is not [{ Gap: var gap }, ..]) return null;
+        var unconfirmed = parts.Where(part => part.Removals.Count > 0 && !IsConsented(part)).ToList();
+        if (unconfirmed is not [{ Gap: var gap }, ..]) return null;
 
         // A confirmation applies to everything that the refusal lists, so removals that are already confirmed are listed too.
         var lines = Removal.Lines(AllOf(parts));
@@ -28,7 +28,7 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         if (parts.Any(part => part.IsUnread))
         {
             lines.Add("possibly remove more: cluster/ cannot be compared with the cluster now, and will be checked later");
-            if (asking is [{ IsOfStack: true }])
+            if (unconfirmed is [{ IsOfStack: true }])
                 consenting = $"to confirm only the changes to the stack: {settings.Consent.Allowing([OnlyTheStack], command)}";
         }
 

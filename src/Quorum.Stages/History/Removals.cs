@@ -69,7 +69,7 @@ internal sealed class Removals(StageContext context)
                 var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not Receipt.NoFile };
                 if (file is null || !wasDeclared) return file is null && !wasDeclared;
 
-                return DeclaredUsers.WithKeptRights(file, content).Hash == change.Receipt!.Declared;
+                return DeclaredUsers.WithKeptPermissions(file, content).Hash == change.Receipt!.Declared;
             };
         }
         catch (Exception unread) when (unread is ElasticsearchException or StageException)
@@ -87,7 +87,7 @@ internal sealed class Removals(StageContext context)
         {
             Verb.Disable => new("disable", name),
             Verb.Remove => new("remove", name),
-            Verb.Enable => new(Removal.OfEndedLogin, name) { IsOfAccess = true },
+            Verb.Enable => new(Removal.OfDisabledLogin, name) { IsOfAccess = true },
             Verb.Update when DeclaredUsers.HasKey(change.Stored) && !DeclaredUsers.HasKey(change.Wanted) =>
                 new("invalidate the API key of", name),
             Verb.Update when isOfAccess && hasOtherFile => new("change the permissions of", name) { IsOfAccess = true },

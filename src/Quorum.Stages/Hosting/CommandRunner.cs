@@ -28,7 +28,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     private IAsyncDisposable? _hold;
     private Exception? _failure;
     private RunStop? _stop;
-    private RunEnd? _end;
+    private RunDeadline? _end;
 
     /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
     public CommandRunner(QuorumSettings settings, IClock clock, IReadOnlyList<Command> plan, IDisplay display)
@@ -141,7 +141,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         catch (Exception failure)
         {
             _stop ??= StopBy(command, failure, interrupt);
-            if (_stop == RunStop.OutOfTime) Results.CanGoOn = _end!.HasProgressed;
+            if (_stop == RunStop.OutOfTime) Results.CanResume = _end!.HasProgressed;
 
             await HistoryKeeper.FailAsync(command, run, failure);
             await _record.FailAsync(command, run, failure);
@@ -163,7 +163,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (failure.InnerException is OutOfTimeException) return RunStop.OutOfTime;
         if (failure is RollLockedException || Results.Busy is not null) return RunStop.Locked;
 
-        var isUntouched = !DryRun && Subject.LeadsToTheCluster(command.Name) && _record.HasChangedNothing(failure);
+        var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _record.HasChangedNothing(failure);
         return isUntouched ? RunStop.BeforeAnyChange : RunStop.Failed;
     }
 
@@ -171,7 +171,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
         var outcome = await command.PreviewAsync(run);
-        if (command.HoldsLock) (await Context.LookAtDeployedAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
+        if (command.HoldsLock) (await Context.ReadDeployedOrEmptyAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
         return await WorkKeeper.PreviewAsync(command, run, outcome);
     }
 
@@ -195,7 +195,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         if (!command.HoldsLock) return await command.RunAsync(run);
 
         var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
-        RunEnd.Current = _end ??= RunEnd.Read(variable, usesAws: run.Settings.Cloud == CloudKind.Aws);
+        RunDeadline.Current = _end ??= RunDeadline.Read(variable, usesAws: run.Settings.Cloud == CloudKind.Aws);
         try
         {
             var needed = command.StopsNodes ? RollPolicies.For(run.Settings).RestartTime : TimeSpan.Zero;
@@ -234,7 +234,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await Context.CheckAccountAsync(progress, interrupt);
         _hold = await Context.Lock.HoldAsync(interrupt);
         (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
-        await new LostFlag(Context, progress).TryReadBackAsync(interrupt);
+        await new BootstrapFlagRepair(Context, progress).TryReadBackAsync(interrupt);
 
         // A cluster that was read before the lock was taken may have changed since.
         Results.Found = null;

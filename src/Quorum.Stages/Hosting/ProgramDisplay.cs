@@ -8,12 +8,12 @@ namespace Quorum.Hosting;
 /// <summary>Passes a run's progress and output to a calling program's callbacks. Exceptions reach the program unchanged.</summary>
 internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) : IDisplay, IOutput
 {
-    public Action<string> WhenSaid { get; init; } = line => Console.Error.WriteLine(line);
+    public Action<string> OnMessage { get; init; } = line => Console.Error.WriteLine(line);
 
-    public Action<string> WhenPrinted { get; init; } = line => Console.WriteLine(line);
+    public Action<string> OnData { get; init; } = line => Console.WriteLine(line);
 
     /// <summary>Receives the outcome of each successful command.</summary>
-    public Action<StageOutcome> WhenEnded { get; init; } = _ => { };
+    public Action<StageOutcome> OnCompleted { get; init; } = _ => { };
 
     public IAnsiConsole Screen { get => field ?? AnsiConsole.Console; init; }
 
@@ -21,15 +21,15 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
     {
         var outcome = await work(this);
-        WhenEnded(outcome);
+        OnCompleted(outcome);
         return outcome;
     }
 
     public void Report(StageProgress value) => progress?.Report(value);
 
-    public void Say(string line) => WhenSaid(line);
+    public void Say(string line) => OnMessage(line);
 
-    public void Print(string line) => WhenPrinted(line);
+    public void Print(string line) => OnData(line);
 
     public string? Ask(string question) => ConsoleOutput.AskAtTheKeyboard(question);
 }

@@ -24,13 +24,13 @@ internal sealed class SingleRun(StageContext context, ProvisionedCluster? cluste
         return await runner.RunAsync(command, cancellation);
     }
 
-    /// <param name="made">Selects the value that the command produced.</param>
+    /// <param name="selectResult">Selects the value that the command produced.</param>
     public async Task<StageRun<T>> RunAsync<T>(
-        Command command, Func<RunResults, T?> made, CancellationToken cancellation)
+        Command command, Func<RunResults, T?> selectResult, CancellationToken cancellation)
         where T : class
     {
         var outcome = await RunAsync(command, cancellation);
-        var value = made(Results)
+        var value = selectResult(Results)
             ?? throw new InvalidOperationException($"{command.Name} did not produce a {typeof(T).Name}.");
         return new(outcome, value);
     }

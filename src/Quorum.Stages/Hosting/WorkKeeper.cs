@@ -39,16 +39,16 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     {
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
 
-        var tookOver = work.Met(Meeting.Resumes).Count + work.Met(Meeting.Drops).Count > 0;
+        var tookOver = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Drops).Count > 0;
         var cluster = run.Results.Cluster;
         if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
 
         await work.FinishAsync();
         Leave();
 
-        foreach (var dropped in work.Met(Meeting.Drops))
+        foreach (var dropped in work.HandledAs(WorkHandling.Drops))
             outcome = outcome.Warn($"dropped the unfinished {dropped}");
-        foreach (var left in work.Met(Meeting.Leaves))
+        foreach (var left in work.HandledAs(WorkHandling.Leaves))
             outcome = outcome.Warn($"{left} is still not finished: {left.Finish}");
         return outcome;
     }
@@ -61,7 +61,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         try
         {
             if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
-            if (!IsVerdict(failure)) return;
+            if (!IsDeliberateStop(failure)) return;
 
             var leavesWork = work.MayHaveChanged && await command.LeavesWorkAsync(run with { Work = work }, failure);
             if (!leavesWork) await work.GiveUpAsync();
@@ -78,16 +78,16 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         // Some previews work without AWS credentials, so the work record is read only if the preview already uses AWS.
-        var asksAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
-        if (!command.IsRecorded || !asksAws) return outcome;
+        var usesAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
+        if (!command.IsRecorded || !usesAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
 
         var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
         foreach (var earlier in found ?? [])
         {
-            var meeting = await command.MeetAsync(run, earlier);
-            if (meeting == Meeting.Waits) throw earlier.MustWait();
-            if (meeting == Meeting.Drops)
+            var meeting = await command.HandleUnfinishedWorkAsync(run, earlier);
+            if (meeting == WorkHandling.Waits) throw earlier.MustWait();
+            if (meeting == WorkHandling.Drops)
                 outcome = outcome.Warn($"would drop the unfinished {earlier}, {earlier.Origin}");
         }
 
@@ -95,7 +95,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     }
 
     /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
-    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsVerdict(failure);
+    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
 
     /// <summary>Stops tracking the changes that the AWS clients make, and leaves the work record unchanged.</summary>
     public void Leave()
@@ -110,7 +110,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     /// Returns true if the command stopped deliberately, in a known state. After a request without a response or an aborted Pulumi update,
     /// the state of the work is unknown.
     /// </summary>
-    private static bool IsVerdict(Exception failure) =>
+    private static bool IsDeliberateStop(Exception failure) =>
         failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
 
     private static bool IsCutOff(Exception? failure) => failure switch
@@ -143,14 +143,14 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         };
 
         var found = await ReadAsync(run);
-        var meetings = new Dictionary<WorkRecord, Meeting>();
+        var meetings = new Dictionary<WorkRecord, WorkHandling>();
         foreach (var earlier in found)
-            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.MeetAsync(run, earlier)))).Max();
+            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
 
         var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
-        if (work.Met(Meeting.Waits) is [var first, ..]) throw first.MustWait();
+        if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.MustWait();
 
-        foreach (var earlier in work.Met(Meeting.Resumes))
+        foreach (var earlier in work.HandledAs(WorkHandling.Resumes))
             run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
         return work;
     }

@@ -19,7 +19,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
     public const string JavaVariable = "JDK_JAVA_OPTIONS";
 
     /// <summary>The host name of Docker Desktop's internal proxy, which containers cannot reach.</summary>
-    private const string DesktopsOwn = "http.docker.internal";
+    private const string DockerDesktopProxyHost = "http.docker.internal";
 
     /// <summary>The build arguments. The engine keeps the usual proxy variables out of the image's history.</summary>
     public Dictionary<string, string> Arguments
@@ -103,7 +103,7 @@ internal sealed record BuildProxy(Uri? Http, Uri? Https, string Exceptions)
         // A proxy URL is unusable if the Docker engine has masked its credentials, or if it has a loopback address, which would refer to
         // the container itself.
         var isMasked = url.UserInfo.EndsWith("xxxxx", StringComparison.Ordinal);
-        if (isMasked || url.IsLoopback || url.Host == DesktopsOwn || url.Scheme is not ("http" or "https")) return null;
+        if (isMasked || url.IsLoopback || url.Host == DockerDesktopProxyHost || url.Scheme is not ("http" or "https")) return null;
 
         if (url.UserInfo.Length > 0) Redaction.Shared.Add(url.UserInfo);
         return url;

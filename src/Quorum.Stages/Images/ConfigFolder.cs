@@ -118,7 +118,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         }
         else
         {
-            if (IsInConfig(name) && ProfilesSettings.IsOne(name["config/".Length..])) ProfilesSettings.WarnInConfig(path, findings);
+            if (IsInConfig(name) && ProfilesSettings.IsProfileFile(name["config/".Length..])) ProfilesSettings.WarnInConfig(path, findings);
             CheckContent(ImageKind.Elasticsearch, entry, names, findings);
         }
     }

@@ -58,12 +58,12 @@ internal static partial class CopiedFiles
             const string problem = "no COPY step includes this path, so it is not in the image";
             if (kind == ImageKind.Kibana)
             {
-                Remedy ways = "put settings in kibana.yml and other files in config/, or delete it";
-                findings.Refuse(path, null, problem, ways);
+                Remedy nextSteps = "put settings in kibana.yml and other files in config/, or delete it";
+                findings.Refuse(path, null, problem, nextSteps);
                 continue;
             }
 
-            if (ProfilesSettings.IsOne(path))
+            if (ProfilesSettings.IsProfileFile(path))
             {
                 ProfilesSettings.WarnIfUnused(folder, path, findings);
                 continue;

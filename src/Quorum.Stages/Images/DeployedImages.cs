@@ -66,7 +66,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
         if (services.Count == 0) return [];
 
         var revisions = new HashSet<string>(services.SelectMany(Revisions), StringComparer.Ordinal);
-        foreach (var newest in await SideBySide.ReadAsync(
+        foreach (var newest in await ConcurrentReads.ReadAsync(
             services,
             service => _cluster.NewestRevisionsAsync(Family(service.TaskDefinition), RevisionsKept, cancellation),
             cancellation))
@@ -126,7 +126,8 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// <summary>Elasticsearch's containers of these revisions. A deleted revision is left out: nothing can go back to it.</summary>
     private async Task<IReadOnlyList<ContainerDefinition>> ContainersAsync(IEnumerable<string> revisions, CancellationToken cancellation)
     {
-        var definitions = await SideBySide.ReadAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
+        var definitions =
+            await ConcurrentReads.ReadAsync(revisions, revision => _cluster.DefinitionAsync(revision, cancellation), cancellation);
         return [.. definitions.Select(TaskDefinitionSpec.ContainerOf).OfType<ContainerDefinition>()];
     }
 }

@@ -42,7 +42,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         {
             var configuration = Parse<Configuration>(File.ReadAllText(ConfigurationFile));
             var helper = configuration.CredHelpers?.GetValueOrDefault(server) ?? configuration.CredsStore;
-            return string.IsNullOrEmpty(helper) ? Stored(configuration, server) : await AskAsync(helper, server, cancellation);
+            return string.IsNullOrEmpty(helper) ? Stored(configuration, server) : await QueryHelperAsync(helper, server, cancellation);
         }
         catch (Exception error)
             when (error is JsonException or FormatException or IOException or UnauthorizedAccessException or Win32Exception)
@@ -81,7 +81,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         return parts is [var user, var password] ? Login(server, user, password) : throw new FormatException();
     }
 
-    private static async Task<DockerLogin?> AskAsync(string helper, string server, CancellationToken cancellation)
+    private static async Task<DockerLogin?> QueryHelperAsync(string helper, string server, CancellationToken cancellation)
     {
         var start = new ProcessStartInfo($"docker-credential-{helper}", "get")
         {
@@ -95,8 +95,8 @@ internal sealed class DockerLogins(Func<string, string?> variable)
         {
             await process.StandardInput.WriteAsync(server);
             process.StandardInput.Close();
-            var answer = Parse<HelperAnswer>(await process.StandardOutput.ReadToEndAsync(limit.Token));
-            return Login(server, answer.Username, answer.Secret);
+            var response = Parse<HelperResponse>(await process.StandardOutput.ReadToEndAsync(limit.Token));
+            return Login(server, response.Username, response.Secret);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -129,5 +129,5 @@ internal sealed class DockerLogins(Func<string, string?> variable)
 
     private sealed record Entry(string? Auth, string? Username, string? Password, string? IdentityToken);
 
-    private sealed record HelperAnswer(string? Username, string? Secret);
+    private sealed record HelperResponse(string? Username, string? Secret);
 }

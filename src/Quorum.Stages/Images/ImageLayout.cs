@@ -116,8 +116,8 @@ internal sealed class ImageLayout
 
     private void Copy(string source, string target)
     {
-        var isWholeContext = source.Trim('.', '/').Length == 0;
-        if (isWholeContext)
+        var isEntireContext = source.Trim('.', '/').Length == 0;
+        if (isEntireContext)
         {
             CopyFolder("", target);
             return;

@@ -20,11 +20,11 @@ public sealed partial record ImageSource(
         new(new Dictionary<string, string?>(), AreAll: false);
 
     /// <summary>The image's node attributes and files, which are used to validate the definitions in <c>cluster/</c>.</summary>
-    internal NodeImage Node => new(Attributes, ConfigFiles, ConfigFilesAreAll);
+    internal NodeImage Node => new(Attributes, ConfigFiles, IsConfigFileListComplete);
 
     private HashSet<string> ConfigFiles { get; init; } = [];
 
-    private bool ConfigFilesAreAll { get; init; }
+    private bool IsConfigFileListComplete { get; init; }
 
     /// <summary>The warnings and the names of unchecked settings, as entries for a stage's report.</summary>
     public KeyValuePair<string, string>[] Facts =>
@@ -73,12 +73,12 @@ public sealed partial record ImageSource(
         findings.Require();
 
         context = context.WithDockerfile(dockerfile.Installing(plugins, zips.CopySteps));
-        var notChecked = config.Settings.Select(setting => setting.Name).Where(known.TakesOnTrust);
+        var notChecked = config.Settings.Select(setting => setting.Name).Where(known.AcceptsUnchecked);
         return new(context, findings.Warnings, [.. notChecked])
         {
             Attributes = new(AttributesIn(config.Settings), AreAll: isStock),
             ConfigFiles = [.. layout.ConfigNames.SelectMany(names => names)],
-            ConfigFilesAreAll = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
+            IsConfigFileListComplete = isStock && !dockerfile.Instructions.Exists(TakesOtherFiles),
         };
     }
 

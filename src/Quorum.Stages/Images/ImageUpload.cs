@@ -80,7 +80,7 @@ internal sealed class ImageUpload(
     private async Task<ImageDetail> ConfirmAsync(string tag, string? digest)
     {
         var wait = new Wait("ECR to list the image", ConfirmLimit, ConfirmPause, run.Context.Clock);
-        await foreach (var _ in wait.LooksAsync(run.Cancellation))
+        await foreach (var _ in wait.PollsAsync(run.Cancellation))
         {
             var image = await repository.ImageAsync(tag, run.Cancellation);
             if (image is null) continue;

@@ -64,7 +64,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
 
     /// <summary>Returns the tag for the current files and settings, and the image's digest if the registry has that tag.</summary>
     /// <exception cref="StageException">The files or settings are invalid.</exception>
-    public async Task<(string Tag, string? Digest)> LookAsync(CancellationToken cancellation)
+    public async Task<(string Tag, string? Digest)> FindInRegistryAsync(CancellationToken cancellation)
     {
         _tag ??= await TagAsync(cancellation, mustBePinned: settings.Cloud == CloudKind.Aws);
         return (_tag, await DigestAsync(_tag, cancellation));

@@ -12,7 +12,7 @@ internal static class StartCommand
     private const string Place = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
     private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
-    private const string Without = "a node has no TLS, cluster bootstrap, keystore or data volume check";
+    private const string MissingFeatures = "a node has no TLS, cluster bootstrap, keystore or data volume check";
 
     /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
     private const string Server = "eswrapper";
@@ -30,7 +30,7 @@ internal static class StartCommand
         if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
 
         Remedy remedy = $"add {string.Join(" and ", missing)}";
-        findings.Warn(File, null, $"Quorum's entry point is added, because without it {Without}", remedy);
+        findings.Warn(File, null, $"Quorum's entry point is added, because without it {MissingFeatures}", remedy);
         return $"{text.TrimEnd()}\n{string.Join('\n', missing)}\n";
     }
 
@@ -78,7 +78,7 @@ internal static class StartCommand
         findings.Refuse(
             File,
             step.Line,
-            $"Quorum's entry point is given a command other than {Server}, so {Without}",
+            $"Quorum's entry point is given a command other than {Server}, so {MissingFeatures}",
             $"""write {EntryStep} and CMD ["{Server}"]""");
     }
 
@@ -99,9 +99,9 @@ internal static class StartCommand
         var runsElasticsScript = elasticsNames.Any(name => !layout.Named(name).Any());
         Remedy remedy = $"write {CopyStep} and {EntryStep}, or end your own script with: exec {Place} {Server}";
         if (isCopied && !runsElasticsScript)
-            findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {Without}", remedy);
+            findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {MissingFeatures}", remedy);
         else
-            findings.Refuse(File, entry.Line, $"this ENTRYPOINT does not run {Script}, so {Without}", remedy);
+            findings.Refuse(File, entry.Line, $"this ENTRYPOINT does not run {Script}, so {MissingFeatures}", remedy);
     }
 
     private static string[] Words(Instruction step) =>

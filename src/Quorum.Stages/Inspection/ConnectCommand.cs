@@ -32,7 +32,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var nodes = await cluster.NodesAsync(run.Cancellation);
         if (nodes.Count == 0) throw new StageException("No slot has an instance yet.", Advice.Deploy);
 
-        if (cluster.ThroughSsm && !cluster.Connections.ByCommands)
+        if (cluster.ThroughSsm && !cluster.Connections.UsesRunCommand)
             return await ThroughTunnelAsync(run, cluster, nodes, login, port);
         if (cluster.ThroughSsm || ConnectAs is not null)
             return await ThroughProxyAsync(run, cluster, nodes, login, port);
@@ -52,9 +52,9 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     {
         using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.Reach(login), nodes, port);
 
-        var way = cluster.ThroughSsm ? "through the bastion" : "directly";
+        var route = cluster.ThroughSsm ? "through the bastion" : "directly";
         var user = login?.User ?? "nobody (the cluster has no security)";
-        run.Output.Say($"Connected {way} as {user}. In another terminal:");
+        run.Output.Say($"Connected {route} as {user}. In another terminal:");
         run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);

@@ -39,7 +39,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     public async Task<ElasticsearchAnswer> SendAsync(
         CurlRequest request, ClusterLogin? login, CancellationToken cancellation)
     {
-        if (await cluster.NodesAsync(cancellation) is []) throw NoAnswer("no slot has an instance yet");
+        if (await cluster.NodesAsync(cancellation) is []) throw NoResponse("no slot has an instance yet");
 
         using var http = new HttpClient(cluster.Connections.ReachOrRescue(login));
         Exception? failure = null;
@@ -59,7 +59,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
             {
-                failure = NoAnswer($"{node.Host}: {error.Message}");
+                failure = NoResponse($"{node.Host}: {error.Message}");
             }
             catch (Exception lost) when (request.Writes && lost is HttpRequestException or OperationCanceledException)
             {
@@ -69,7 +69,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             }
         }
 
-        throw failure ?? NoAnswer("none of the nodes is a member of the cluster");
+        throw failure ?? NoResponse("none of the nodes is a member of the cluster");
     }
 
     /// <summary>
@@ -88,5 +88,5 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         or HttpRequestError.NameResolutionError
         or HttpRequestError.SecureConnectionError;
 
-    private static StageException NoAnswer(string why) => new($"No node responds: {why}", Advice.Status);
+    private static StageException NoResponse(string why) => new($"No node responds: {why}", Advice.Status);
 }

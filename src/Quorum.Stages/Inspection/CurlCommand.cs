@@ -40,8 +40,8 @@ internal sealed record CurlCommand(
         var login = await curl.LoginAsync(CurlAs, run.Cancellation);
         if (!IsView) return await WriteAsync(run, cluster, login);
 
-        var answer = await curl.ReadAsync(Request, login, run.Cancellation);
-        run.Output.Print(answer.TrimEnd());
+        var response = await curl.ReadAsync(Request, login, run.Cancellation);
+        run.Output.Print(response.TrimEnd());
         return StageOutcome.Unchanged(Name, "");
     }
 
@@ -72,15 +72,15 @@ internal sealed record CurlCommand(
         // identity.
         await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
 
-        var answer = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
-        run.Output.Print(Encoding.UTF8.GetString(answer.Bytes).TrimEnd());
+        var response = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);
+        run.Output.Print(Encoding.UTF8.GetString(response.Bytes).TrimEnd());
 
-        var status = (int)answer.Status;
+        var status = (int)response.Status;
         if (status < 300) return StageOutcome.Changed(Name, $"sent {Describe(login)}: {status}");
 
         // The error message omits Elasticsearch's reason, which may quote the request body.
         throw new StageException(
-            $"Elasticsearch refused {Describe(login)}: {status} {answer.Error().Type}.",
+            $"Elasticsearch refused {Describe(login)}: {status} {response.Error().Type}.",
             "correct the request or --curl-as; the response above gives the reason");
     }
 

@@ -20,7 +20,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
     public KibanaService Service { get; } = new(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
 
-    private KibanaOutputs Place => cluster.Infra.Kibana!;
+    private KibanaOutputs Outputs => cluster.Infra.Kibana!;
 
     private KibanaAddress Address => new(context.Aws, cluster.Infra, Service, context.Clock);
 
@@ -29,14 +29,14 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// and can only be sent through a Session Manager tunnel.
     /// </summary>
     /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
-    public async Task RequireWayAsync(CancellationToken cancellation)
+    public async Task RequirePrerequisitesAsync(CancellationToken cancellation)
     {
         await KeystoreAsync(cancellation);
-        await Address.RequireFitAsync(cancellation);
+        await Address.RequireValidTargetGroupAsync(cancellation);
         if (!cluster.ThroughSsm) return;
 
         var superuser = await cluster.LoginAsync(ClusterUse.Admin, cancellation);
-        if (superuser is null || !cluster.Connections.ByCommands) return;
+        if (superuser is null || !cluster.Connections.UsesRunCommand) return;
 
         var folder = $"{cluster.Infra.ParameterPath}/{KibanaComponent.Name}/tokens";
         var tokens = await cluster.Secrets.Store.NamesAsync(folder, cancellation);
@@ -55,12 +55,12 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     }
 
     /// <summary>Deploys this Kibana task with valid secrets and the current CAs.</summary>
-    /// <exception cref="UndoneException">The cluster is not ready for Kibana, or Kibana does not become healthy.</exception>
+    /// <exception cref="StepFailedException">The cluster is not ready for Kibana, or Kibana does not become healthy.</exception>
     public Task<StageOutcome> DeployAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        UndoneException.OnFailureAsync("Kibana is not deployed", BringToAsync(task, progress, cancellation));
+        StepFailedException.OnFailureAsync("Kibana is not deployed", ApplyTaskAsync(task, progress, cancellation));
 
-    private async Task<StageOutcome> BringToAsync(
+    private async Task<StageOutcome> ApplyTaskAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var before = await Service.ReadAsync(cancellation);
@@ -76,16 +76,16 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var outcome = StageOutcome.Unchanged(
             KibanaComponent.Name, "", ("version", task.Version), ("revision", revision.Split('/')[^1]));
         var mustStart = revision != present || before.Trouble is not null || before.Left.Count() > 1;
-        if (mustStart || !Place.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Place))
+        if (mustStart || !Outputs.TargetGroups.All(before.HasJoined) || !before.HasSubnetsOf(Outputs))
         {
             await StartAsync(task.Version, revision, before, progress, cancellation);
             outcome = outcome with { Result = StageResult.Changed, Summary = $"{task.Version} started" };
-            if (Place.TargetGroups is []) outcome = outcome.Advising(Advice.To("Kibana"));
+            if (Outputs.TargetGroups is []) outcome = outcome.Advising(Advice.To("Kibana"));
         }
 
         await secrets.RetireAsync(parameters.Values, cancellation);
         await Address.WaitAsync(cancellation);
-        return await Address.TellAsync(outcome, context.Settings, cancellation);
+        return await Address.AddAddressAsync(outcome, context.Settings, cancellation);
     }
 
     private async Task<string> FindOrRegisterAsync(
@@ -98,7 +98,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var wanted = task.Definition(context.Settings, cluster.Infra, parameters, login?.CaPem);
         var definitions = new TaskDefinitions(context.Aws.Ecs, context.EcsCluster);
         return await AwsFailures.Explain(
-            "Kibana's task definition could not be registered", KibanaState.Rights,
+            "Kibana's task definition could not be registered", KibanaState.Permissions,
             async () => await definitions.FindAsync(wanted, present, cancellation)
                 ?? await definitions.RegisterAsync(wanted, cancellation));
     }
@@ -121,7 +121,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
 
         progress.Report(new(KibanaComponent.Name, "starting", Detail: version));
-        await Service.RunAsync(revision, Place, cancellation, whenHealthy: () => Address.WaitAsync(cancellation));
+        await Service.RunAsync(revision, Outputs, cancellation, whenHealthy: () => Address.WaitAsync(cancellation));
         progress.Report(new(KibanaComponent.Name, "healthy"));
     }
 
@@ -131,7 +131,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     public async Task RenewAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var seen = await Service.ReadAsync(cancellation);
-        if (seen.Runs is not null) await BringToAsync(seen.Runs, progress, cancellation);
+        if (seen.Runs is not null) await ApplyTaskAsync(seen.Runs, progress, cancellation);
     }
 
     /// <summary>Adds a service token. Kibana keeps using the previous token until the next <see cref="RenewAsync"/>.</summary>
@@ -145,7 +145,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var seen = await Service.ReadAsync(cancellation);
         if (seen.Trouble is not null) return $"{seen}: {KibanaService.Logs}";
-        if (await Address.TroubleAsync(seen, cancellation) is { } trouble) return $"{seen}, but {trouble}: {Address.Cure}";
+        if (await Address.TroubleAsync(seen, cancellation) is { } trouble) return $"{seen}, but {trouble}: {Address.Fix}";
 
         return seen.Runs is { Url: { } url, TargetGroups: not [] } ? $"{seen}, at {url}" : $"{seen}";
     }
@@ -155,7 +155,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     {
         var seen = await Service.ReadAsync(cancellation);
         if (seen.Trouble is null && await Address.TroubleAsync(seen, cancellation) is { } trouble)
-            return CheckResult.Of(KibanaComponent.Name, $"{Address.Cure}", [Smoke.Finding.Fail(trouble)]);
+            return CheckResult.Of(KibanaComponent.Name, $"{Address.Fix}", [Smoke.Finding.Fail(trouble)]);
 
         var finding = Judge(seen, version);
         return CheckResult.Of(
@@ -176,7 +176,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
         if (seen?.Runs is not { } runs) return $"start {version} after the roll";
 
-        var (_, digest) = await build.Kibana.LookAsync(cancellation);
+        var (_, digest) = await build.Kibana.FindInRegistryAsync(cancellation);
         if (runs.Version != version)
             return $"after the snapshot and the roll, stop {runs.Version}, then start {version}";
 
@@ -190,7 +190,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (await running.HaveSecretsChangedAsync(runs, cancellation))
             return "after the roll, start a task with the changed secrets, then stop the old task";
 
-        var place = running.Place;
+        var place = running.Outputs;
         var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
         if (!keepsAddress) return "start a task for the changed address, then stop the old task";
 

@@ -16,13 +16,13 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
 
     private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));
 
-    private KibanaOutputs Place => infra.Kibana!;
+    private KibanaOutputs Outputs => infra.Kibana!;
 
-    public Remedy Cure
+    public Remedy Fix
     {
         get
         {
-            if (Place.TeamsTargetGroup is null) return $"to restore Kibana's load balancer and its rules, run {Advice.Deploy}";
+            if (Outputs.TeamsTargetGroup is null) return $"to restore Kibana's load balancer and its rules, run {Advice.Deploy}";
             return $"give your load balancer the security group {infra.ClientSecurityGroupId}, enable the cluster's three zones on it, "
                 + $"and set its health check path to {KibanaBalancer.HealthPath} with success codes {KibanaBalancer.HealthCodes}; "
                 + $"then run {Advice.Deploy}";
@@ -34,14 +34,14 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// roll.
     /// </summary>
     /// <exception cref="StageException">Kibana could not serve requests in the target group.</exception>
-    public async Task RequireFitAsync(CancellationToken cancellation)
+    public async Task RequireValidTargetGroupAsync(CancellationToken cancellation)
     {
-        if (Place.TeamsTargetGroup is not { } group) return;
+        if (Outputs.TeamsTargetGroup is not { } group) return;
 
         var seen = await service.ReadAsync(cancellation);
         if (seen.HasJoined(group)) return;
 
-        var flaws = await new TargetGroupReader(aws, group).FlawsAsync(infra.VpcId, cancellation);
+        var flaws = await new TargetGroupReader(aws, group).ProblemsAsync(infra.VpcId, cancellation);
         if (flaws is []) return;
 
         throw new StageException(
@@ -56,7 +56,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// <returns>Null when every target group reports Kibana's task as healthy.</returns>
     public async Task<string?> TroubleAsync(KibanaState seen, CancellationToken cancellation)
     {
-        foreach (var group in Place.TargetGroups.Intersect(seen.Runs?.TargetGroups ?? []))
+        foreach (var group in Outputs.TargetGroups.Intersect(seen.Runs?.TargetGroups ?? []))
         {
             var trouble = await new TargetGroupReader(aws, group).TroubleAsync(seen.Address, cancellation);
             if (trouble is not null) return trouble;
@@ -68,25 +68,25 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     /// <exception cref="StageException">A load balancer does not accept the task.</exception>
     public async Task WaitAsync(CancellationToken cancellation)
     {
-        if (Place.TargetGroups is []) return;
+        if (Outputs.TargetGroups is []) return;
 
         string? trouble = null;
-        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthLimit, Pauses, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("the load balancer to accept Kibana", HealthLimit, Pauses, clock).PollsAsync(cancellation))
         {
             trouble = await TroubleAsync(await service.ReadAsync(cancellation), cancellation);
             if (trouble is null) return;
         }
 
-        throw new StageException($"Kibana is running, but {trouble}. Elasticsearch is not affected.", Cure);
+        throw new StageException($"Kibana is running, but {trouble}. Elasticsearch is not affected.", Fix);
     }
 
-    public async Task<StageOutcome> TellAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)
+    public async Task<StageOutcome> AddAddressAsync(StageOutcome outcome, QuorumSettings settings, CancellationToken cancellation)
     {
         if (Warning(settings) is { } warning) outcome = outcome.Warn(warning);
-        if (Place.TargetGroups is not [var group, ..]) return outcome;
+        if (Outputs.TargetGroups is not [var group, ..]) return outcome;
 
-        var address = Place.Url ?? $"the load balancer of the target group {TargetGroupReader.NameOf(group)}";
-        var dns = Place.BalancerDnsName is null ? "" : $" (in your DNS, point this host name to {Place.BalancerDnsName})";
+        var address = Outputs.Url ?? $"the load balancer of the target group {TargetGroupReader.NameOf(group)}";
+        var dns = Outputs.BalancerDnsName is null ? "" : $" (in your DNS, point this host name to {Outputs.BalancerDnsName})";
         outcome = outcome.With([new("address", address)]).Advising($"Kibana is at {address}{dns}");
         if (settings.Cloud != CloudKind.Local) return outcome;
 
@@ -94,12 +94,12 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         return outcome.Advising($"the embedded AWS has no DNS and no certificates, so open {here}");
     }
 
-    private string? Warning(QuorumSettings settings) => Place switch
+    private string? Warning(QuorumSettings settings) => Outputs switch
     {
         { Host: not null, TargetGroups: [] } =>
-            $"Quorum does not route {Place.Host} to Kibana: set \"kibanaCertificate\" or \"kibanaTargetGroup\" in InfraOptions",
+            $"Quorum does not route {Outputs.Host} to Kibana: set \"kibanaCertificate\" or \"kibanaTargetGroup\" in InfraOptions",
         { TargetGroup: not null } when settings.Infra.KibanaCidrs is [] =>
-            $"only members of the clients security group can reach {Place.Host}: "
+            $"only members of the clients security group can reach {Outputs.Host}: "
                 + "add your users' networks to \"kibanaCidrs\" in InfraOptions",
         _ => null,
     };

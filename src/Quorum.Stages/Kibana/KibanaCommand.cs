@@ -33,7 +33,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         try
         {
             run.Output.Say($"Kibana {seen.Runs?.Version} is open at http://127.0.0.1:{port}");
-            SayHowToLogIn(run, loginFile);
+            PrintHowToLogIn(run, loginFile);
             run.Output.Say("Press Ctrl+C to close the port.");
             await forwarded.RunAsync(run.Cancellation);
         }
@@ -64,7 +64,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
         return await TempFiles.WriteSecretAsync(run.Settings, $"kibana-{ConnectAs}.txt", text, run.Cancellation);
     }
 
-    private void SayHowToLogIn(CommandRun run, string? file)
+    private void PrintHowToLogIn(CommandRun run, string? file)
     {
         if (file is not null)
             run.Output.Say(

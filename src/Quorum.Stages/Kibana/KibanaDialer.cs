@@ -12,7 +12,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
     /// <summary>
     /// How long the task's address is cached. A web page opens many connections at once, which should share one ECS request.
     /// </summary>
-    private static readonly TimeSpan AddressIsKept = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AddressCacheTime = TimeSpan.FromSeconds(1);
 
     private Task<KibanaState> _seen = null!;
     private DateTimeOffset _seenAt;
@@ -20,7 +20,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
     /// <summary>Checks that Kibana runs and can be reached. Call it before the first connection.</summary>
     public async Task<KibanaState> RequireAsync(CancellationToken cancellation)
     {
-        Look(cancellation);
+        RefreshState(cancellation);
         var seen = await _seen;
         if (seen.Address is null)
         {
@@ -34,7 +34,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
 
     public async ValueTask<Stream> ConnectAsync(CancellationToken cancellation)
     {
-        var isFresh = context.Clock.Now - _seenAt <= AddressIsKept;
+        var isFresh = context.Clock.Now - _seenAt <= AddressCacheTime;
         try
         {
             if (isFresh) return await DialAsync(await _seen, cancellation);
@@ -44,7 +44,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
             // The task may have just been replaced, so read its address from ECS again.
         }
 
-        Look(cancellation);
+        RefreshState(cancellation);
         try
         {
             return await DialAsync(await _seen, cancellation);
@@ -55,7 +55,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         }
     }
 
-    private void Look(CancellationToken cancellation)
+    private void RefreshState(CancellationToken cancellation)
     {
         _seen = service.ReadAsync(cancellation);
         _seenAt = context.Clock.Now;

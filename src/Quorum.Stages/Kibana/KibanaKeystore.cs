@@ -56,7 +56,7 @@ internal sealed class KibanaKeystore
     {
         var problems =
             from setting in settings
-            let why = setting.Contains('/') ? "a setting's name must use dots, not slashes" : KibanaSettings.WhyQuorums(setting)
+            let why = setting.Contains('/') ? "a setting's name must use dots, not slashes" : KibanaSettings.WhyReserved(setting)
             where why is not null
             select $"Kibana cannot use the SSM parameter {keystore}{setting}: {why}.";
         if (!problems.Any()) return;

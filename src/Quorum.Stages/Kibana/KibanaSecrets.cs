@@ -55,7 +55,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
     {
         // The client knows whether it uses RunCommand only after its first request.
         await superuser!.AuthenticateAsync(cancellation);
-        if (superuser.ByCommands)
+        if (superuser.UsesRunCommand)
             throw new StageException(
                 "Kibana needs a new service token. Creating it requires a tunnel, because RunCommand would keep the token in its history.",
                 $"install session-manager-plugin, then run {Advice.Again}");

@@ -45,13 +45,13 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     {
         var now = await ReadAsync(cancellation);
         var stoppedBefore = now.Tasks.Except(now.Left).Select(task => task.TaskArn).ToHashSet();
-        var inFormerSubnets = now.HasSubnetsOf(place) ? [] : now.Left.Select(task => task.TaskArn).ToHashSet();
+        var inPreviousSubnets = now.HasSubnetsOf(place) ? [] : now.Left.Select(task => task.TaskArn).ToHashSet();
         if (now.Service is null)
             await ChangeAsync(() => ecs.CreateServiceAsync(Creation(revision, place), cancellation), cancellation);
         else
             await SwitchAsync(revision, place, now, cancellation);
 
-        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("Kibana to be healthy", StartLimit, Pauses, clock).PollsAsync(cancellation))
         {
             now = await ReadAsync(cancellation);
             if (now.Healthy is { } healthy && IsWanted(healthy) && whenHealthy is not null) await whenHealthy();
@@ -67,7 +67,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
             $"Kibana does not start: {now}. Elasticsearch is not affected.", $"find the cause with {Logs}; then run {Advice.Again}");
 
         // When the subnets change, ECS replaces a task even if its revision is the same.
-        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inFormerSubnets.Contains(task.TaskArn);
+        bool IsWanted(EcsTask task) => task.TaskDefinitionArn == revision && !inPreviousSubnets.Contains(task.TaskArn);
     }
 
     /// <summary>Stops the service, and waits until every task has stopped.</summary>
@@ -166,7 +166,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     /// <summary>Waits until the service has changed and its old tasks have stopped.</summary>
     private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
     {
-        await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).PollsAsync(cancellation))
         {
             var now = await ReadAsync(cancellation);
             if (hasChanged(now) && !now.HasFormerTasks) return;
@@ -218,6 +218,6 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     private static Task<T> ChangeAsync<T>(Func<Task<T>> call, CancellationToken cancellation) => AwsFailures.Explain(
-        "Kibana's service could not be changed", KibanaState.Rights,
+        "Kibana's service could not be changed", KibanaState.Permissions,
         () => AwsFailures.Classify("ECS", call, cancellation));
 }

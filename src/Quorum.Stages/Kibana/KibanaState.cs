@@ -13,7 +13,7 @@ namespace Quorum.Kibana;
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
 {
-    public const string Rights = "the policy deploy-kibana, which an administrator's ProvisionInfra attaches";
+    public const string Permissions = "the policy deploy-kibana, which an administrator's ProvisionInfra attaches";
 
     /// <summary>The tasks that have not stopped yet.</summary>
     public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);

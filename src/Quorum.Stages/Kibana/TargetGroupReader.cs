@@ -15,10 +15,10 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     public static string NameOf(string arn) => arn.Split('/')[^2];
 
     /// <summary>Lists the problems that prevent Kibana from serving requests in the target group.</summary>
-    public async Task<List<string>> FlawsAsync(string vpcId, CancellationToken cancellation)
+    public async Task<List<string>> ProblemsAsync(string vpcId, CancellationToken cancellation)
     {
-        var answer = await AskAsync("DescribeTargetGroups", "TargetGroupArns.member.1", cancellation);
-        if (Find(answer, "member") is not { } group) return ["it does not exist"];
+        var response = await QueryAsync("DescribeTargetGroups", "TargetGroupArns.member.1", cancellation);
+        if (Find(response, "member") is not { } group) return ["it does not exist"];
 
         var flaws = new List<string>();
         Expect("TargetType", "its target type", "ip");
@@ -42,10 +42,10 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     public async Task<string?> TroubleAsync(string? address, CancellationToken cancellation)
     {
         var group = $"the target group {NameOf(arn)}";
-        var answer = await AskAsync("DescribeTargetHealth", "TargetGroupArn", cancellation);
-        if (answer is null) return $"{group} does not exist";
+        var response = await QueryAsync("DescribeTargetHealth", "TargetGroupArn", cancellation);
+        if (response is null) return $"{group} does not exist";
 
-        var targets = Find(answer, "TargetHealthDescriptions")?.Elements() ?? [];
+        var targets = Find(response, "TargetHealthDescriptions")?.Elements() ?? [];
         var health = Find(targets.FirstOrDefault(target => Find(target, "Id")?.Value == address), "TargetHealth");
         return Text(health, "State") switch
         {
@@ -56,7 +56,7 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
     }
 
     /// <returns>Null when there is no such group.</returns>
-    private Task<XElement?> AskAsync(string operation, string arnField, CancellationToken cancellation)
+    private Task<XElement?> QueryAsync(string operation, string arnField, CancellationToken cancellation)
     {
         var right = $"{Service}:{operation}";
         return AwsFailures.Explain(

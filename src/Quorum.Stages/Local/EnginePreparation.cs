@@ -15,7 +15,7 @@ internal sealed record PreparedEngine
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>Advice on how to get real nodes. It is shown if the nodes turn out to be simulated.</summary>
-    public Remedy WaysToRealNodes { get; init; } = Remedy.None;
+    public Remedy StepsToRealNodes { get; init; } = Remedy.None;
 
     /// <summary>Kibana's base image, or null if the Docker engine does not have it.</summary>
     public string? KibanaImage { get; init; }
@@ -37,11 +37,11 @@ internal sealed class EnginePreparation(
         var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < need.MiB;
         var prepared = new PreparedEngine
         {
-            WaysToRealNodes = isTooSmall ? WaysWithLittleMemory(need) : Anew(Advice.Again),
+            StepsToRealNodes = isTooSmall ? LowMemoryAdvice(need) : RecreateAdvice(Advice.Again),
         };
 
         if (runtime == "simulated") return prepared;
-        if (isTooSmall && runtime == "auto") return prepared with { Obstacle = need.Against(engine.MemoryMiB) };
+        if (isTooSmall && runtime == "auto") return prepared with { Obstacle = need.DescribeShortage(engine.MemoryMiB) };
         if (isTooSmall) prepared = prepared with { Warnings = [MemoryWarning(need)] };
 
         if (!await _images.HasElasticsearchAsync(cancellation))
@@ -54,7 +54,7 @@ internal sealed class EnginePreparation(
         return settings.Kibana ? await WithKibanaAsync(prepared, cancellation) : prepared;
     }
 
-    private static Remedy Anew(Advice command) =>
+    private static Remedy RecreateAdvice(Advice command) =>
         $"for real nodes, delete this cluster with its data ({Advice.Forget}), then run {command}";
 
     private async Task<bool> GetsRealKibanaAsync(CancellationToken cancellation)
@@ -73,7 +73,7 @@ internal sealed class EnginePreparation(
         if (runtime == "auto")
         {
             Remedy remedy = $"get the image: {byHand}";
-            return new() { Obstacle = failed.Words, WaysToRealNodes = remedy.Then(Anew(Advice.Again)) };
+            return new() { Obstacle = failed.Words, StepsToRealNodes = remedy.Then(RecreateAdvice(Advice.Again)) };
         }
 
         throw new StageException(
@@ -99,19 +99,19 @@ internal sealed class EnginePreparation(
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 
-    private Remedy WaysWithLittleMemory(MemoryNeed need)
+    private Remedy LowMemoryAdvice(MemoryNeed need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
-        if (smaller is null) return Remedy.Join([MoreMemory(need), Anew(Advice.Again)]);
+        if (smaller is null) return Remedy.Join([MoreMemory(need), RecreateAdvice(Advice.Again)]);
 
-        return Anew(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
+        return RecreateAdvice(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
     }
 
     private string MemoryWarning(MemoryNeed need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
         var other = smaller is null ? "" : $", or run {smaller.CommandFor(settings)}";
-        return $"{need.Against(engine.MemoryMiB)}, so nodes may be killed: {MoreMemory(need)}{other}";
+        return $"{need.DescribeShortage(engine.MemoryMiB)}, so nodes may be killed: {MoreMemory(need)}{other}";
     }
 
     private string MoreMemory(MemoryNeed need)

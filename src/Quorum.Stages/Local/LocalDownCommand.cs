@@ -14,10 +14,10 @@ internal sealed record LocalDownCommand(bool Forget) : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         LocalClusterName.Require(run.Settings);
-        var hasEnded = await new LocalCloudProcess(run.Settings, run.Context.Clock).StopAsync(Forget, run.Cancellation);
+        var hasStopped = await new LocalCloudProcess(run.Settings, run.Context.Clock).StopAsync(Forget, run.Cancellation);
 
         var kept = Forget ? "its state and data are deleted" : $"its state and data stay in {Folder(run.Settings)}";
-        return hasEnded
+        return hasStopped
             ? StageOutcome.Changed(Name, $"stopped the embedded AWS; {kept}")
             : StageOutcome.Unchanged(Name, $"the embedded AWS was not running; {kept}");
     }

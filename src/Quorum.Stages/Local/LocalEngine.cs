@@ -20,7 +20,7 @@ internal sealed record Pull(bool Succeeded, string Words)
 internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposable
 {
     /// <summary>A Docker engine needs several seconds to respond if its virtual machine is suspended.</summary>
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>A pull fails after this long without progress. A working pull reports progress many times a second.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
@@ -35,7 +35,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         try
         {
             engine = await new EngineFinder().DockerAsync(cancellation);
-            var info = await AskAsync(engine.Client.System.GetSystemInfoAsync, cancellation);
+            var info = await QueryAsync(engine.Client.System.GetSystemInfoAsync, cancellation);
             return new(engine, (int)(info.MemTotal >> 20));
         }
         catch (StageException)
@@ -56,7 +56,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
 
     public async Task<bool> HasAnyBelowAsync(string prefix, CancellationToken cancellation)
     {
-        var images = await AskAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
+        var images = await QueryAsync(limit => engine.Client.Images.ListImagesAsync(new(), limit), cancellation);
         var names = images.SelectMany(image => image.RepoTags ?? []);
         return names.Any(name => name.StartsWith(prefix, StringComparison.Ordinal));
     }
@@ -77,7 +77,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         progress.Report(new(image, "contacting the registry"));
         var failure = await messages.ReadAsync(SilenceLimit, PullAndNameAsync, cancellation);
         if (messages.Error is not null) return Pull.Failed(image, messages.Error);
-        if (failure is not null) return Pull.Failed(image, WordsOf(failure));
+        if (failure is not null) return Pull.Failed(image, MessageOf(failure));
 
         var pulled = await InspectAsync(image, cancellation);
         if (pulled is null)
@@ -103,7 +103,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
 
     private Task<ImageInspectResponse?> InspectAsync(string image, CancellationToken cancellation)
     {
-        return AskAsync(InspectOrNullAsync, cancellation);
+        return QueryAsync(InspectOrNullAsync, cancellation);
 
         async Task<ImageInspectResponse?> InspectOrNullAsync(CancellationToken limit)
         {
@@ -119,13 +119,13 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     }
 
     /// <exception cref="StageException">The Docker engine returns an error, is unreachable, or times out.</exception>
-    private static async Task<T> AskAsync<T>(Func<CancellationToken, Task<T>> question, CancellationToken cancellation)
+    private static async Task<T> QueryAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(AnswerLimit);
+        limit.CancelAfter(ResponseLimit);
         try
         {
-            return await question(limit.Token);
+            return await request(limit.Token);
         }
         catch (Exception error)
             when (error is DockerApiException or HttpRequestException or IOException or OperationCanceledException)
@@ -133,22 +133,22 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
             cancellation.ThrowIfCancellationRequested();
 
             var why = error is OperationCanceledException
-                ? $"no response for {AnswerLimit.TotalSeconds:0} s"
-                : WordsOf(error);
+                ? $"no response for {ResponseLimit.TotalSeconds:0} s"
+                : MessageOf(error);
             throw new StageException(
                 $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Again}", error);
         }
     }
 
-    private static string WordsOf(Exception failure)
+    private static string MessageOf(Exception failure)
     {
         var body = (failure as DockerApiException)?.ResponseBody;
         if (string.IsNullOrEmpty(body)) return failure.Message;
 
         try
         {
-            var answer = JsonNode.Parse(body) as JsonObject;
-            return answer?["message"]?.ToString() ?? body;
+            var response = JsonNode.Parse(body) as JsonObject;
+            return response?["message"]?.ToString() ?? body;
         }
         catch (JsonException)
         {

@@ -58,7 +58,7 @@ internal sealed record LocalUpCommand : Command
 
         RequireRuntime(given, health, engine);
         var resolved = ResolvedSettings.Of(here, health);
-        await RequireRoomAsync(here, run.Cancellation);
+        await RequireNoOtherClusterAsync(here, run.Cancellation);
         run.Results.Settings = resolved with { LocalKibanaImage = engine.KibanaImage };
 
         (string, string)[] facts =
@@ -116,7 +116,7 @@ internal sealed record LocalUpCommand : Command
     /// Rejects a second cluster, because an embedded AWS supports only one. An earlier release allowed a second cluster to be provisioned
     /// over the first. In that case the first cluster is still accepted, because it owns the data.
     /// </summary>
-    private static async Task RequireRoomAsync(QuorumSettings here, CancellationToken cancellation)
+    private static async Task RequireNoOtherClusterAsync(QuorumSettings here, CancellationToken cancellation)
     {
         if (LocalClusterName.Adopt(here).ClusterName == here.ClusterName) return;
 
@@ -129,7 +129,7 @@ internal sealed record LocalUpCommand : Command
         StageOutcome outcome, PreparedEngine engine, LocalCloudHealth health, bool isDryRun)
     {
         outcome = outcome.Warn(engine.Warnings);
-        if (health.Runtime == "simulated") outcome = outcome with { Next = engine.WaysToRealNodes };
+        if (health.Runtime == "simulated") outcome = outcome with { Next = engine.StepsToRealNodes };
         if (engine.Pulls.Count == 0) return outcome;
 
         return outcome with

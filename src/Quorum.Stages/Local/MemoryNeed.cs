@@ -24,7 +24,7 @@ internal sealed record MemoryNeed(int Nodes, bool HasKibana)
     /// <summary>
     /// Describes the shortage. Required memory is rounded up and available memory down, so the two numbers always differ.
     /// </summary>
-    public string Against(int engineMiB)
+    public string DescribeShortage(int engineMiB)
     {
         var what = HasKibana ? $"{Nodes} real nodes and Kibana" : $"{Nodes} real nodes";
         return $"the Docker engine has {GiB(engineMiB, Math.Floor)} of memory, and {what} need {Rounded}";

@@ -14,7 +14,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// The privileges for the requests that clients, health checks and Beats send when they connect: <c>GET /</c>, health, licence and
     /// <c>_xpack</c>.
     /// </summary>
-    internal static readonly string[] Greeting =
+    internal static readonly string[] ConnectPrivileges =
     [
         "cluster:monitor/main",
         "cluster:monitor/health",
@@ -51,13 +51,13 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     internal Advice Command => Advice.To(Target).With($"--{Target.ToLowerInvariant()}-name", Name);
 
     /// <summary>An application's permissions; null if they were not specified.</summary>
-    internal ApplicationRights? Rights { get; private init; }
+    internal ApplicationRights? Permissions { get; private init; }
 
     /// <summary>
     /// True for an application whose permissions were not specified. An existing application then keeps its current permissions.
     /// </summary>
-    internal bool KeepsItsRights =>
-        Rights is null && JsonNode.DeepEquals(OwnRole?.ToJson(), Application(Name).OwnRole!.ToJson());
+    internal bool KeepsItsPermissions =>
+        Permissions is null && JsonNode.DeepEquals(OwnRole?.ToJson(), Application(Name).OwnRole!.ToJson());
 
     /// <summary>
     /// Returns an application account. An application named <c>shop</c> may use the indices <c>shop</c> and <c>shop-*</c>.
@@ -69,8 +69,8 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     }
 
     /// <summary>Returns a copy of this application that has the given permissions.</summary>
-    internal Account WithRights(ApplicationRights rights) =>
-        this with { Rights = rights, OwnRole = ApplicationRole.For(Name, rights) };
+    internal Account WithPermissions(ApplicationRights rights) =>
+        this with { Permissions = rights, OwnRole = ApplicationRole.For(Name, rights) };
 
     /// <summary>
     /// Returns a shipper account, which may add documents and create the indices or data streams for them. It cannot read, replace or
@@ -124,8 +124,8 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)
     {
-        var indexRights = indices.Distinct().Select(pattern => new IndexRights(pattern, rights));
-        var ownRole = new ClusterRole(role, [.. Greeting], [.. indexRights]);
+        var indexPrivileges = indices.Distinct().Select(pattern => new IndexRights(pattern, rights));
+        var ownRole = new ClusterRole(role, [.. ConnectPrivileges], [.. indexPrivileges]);
         return new(name, [role], ownRole);
     }
 

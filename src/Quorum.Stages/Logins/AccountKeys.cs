@@ -37,7 +37,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     {
         // The client knows whether it uses RunCommand only after its first request.
         await superuser.AuthenticateAsync(cancellation);
-        if (!superuser.ByCommands) return;
+        if (!superuser.UsesRunCommand) return;
         throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Again}");
     }
 
@@ -62,7 +62,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         if (lack is null) return false;
 
         await RequireTunnelAsync(account, cancellation);
-        await MakeAsync(account, lack, cancellation);
+        await CreateAsync(account, lack, cancellation);
         return true;
     }
 
@@ -77,7 +77,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             .Where(user => ClusterAccounts.AccountOf(user) is not null)
             .ToLookup(user => ClusterAccounts.AccountOf(user)!);
         var keys = await superuser.ApiKeysAsync(cancellation);
-        await EndKeysOfEndedUsersAsync(logins.Select(users => users.Key), allUsers, keys, cancellation);
+        await InvalidateKeysOfInactiveUsersAsync(logins.Select(users => users.Key), allUsers, keys, cancellation);
 
         var wanting = logins.Where(users => users.Any(MayHaveKey)).Select(users => users.Key);
         var having = keys.Where(key => !key.Invalidated).Select(AccountOf).OfType<string>();
@@ -87,10 +87,10 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             var lack = await TidyAsync(account, [.. logins[account]], keys, cancellation);
             if (lack is null) continue;
 
-            if (superuser.ByCommands)
+            if (superuser.UsesRunCommand)
                 _warnings.Add($"{NeedsTunnel(account)}: install session-manager-plugin, then run {Advice.Deploy}");
             else
-                await MakeAsync(account, lack, cancellation);
+                await CreateAsync(account, lack, cancellation);
         }
     }
 
@@ -110,16 +110,16 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// Invalidates the API keys created by users that are now deleted or disabled. Such keys stay valid when the user is deleted or
     /// disabled by hand or by an earlier release.
     /// </summary>
-    private async Task EndKeysOfEndedUsersAsync(
+    private async Task InvalidateKeysOfInactiveUsersAsync(
         IEnumerable<string> accounts,
         IEnumerable<NativeUser> allUsers,
         IEnumerable<ApiKeyInfo> keys,
         CancellationToken cancellation)
     {
         var enabled = allUsers.Where(user => user.Enabled).Select(user => user.Username);
-        var ended = accounts.SelectMany(ClusterAccounts.Twins).Except(enabled);
+        var inactive = accounts.SelectMany(ClusterAccounts.UserNamesOf).Except(enabled);
         var owners = keys.Where(key => key.WorksAt(clock.Now)).Select(key => key.Username);
-        foreach (var user in ended.Intersect(owners))
+        foreach (var user in inactive.Intersect(owners))
         {
             await superuser.InvalidateApiKeysOfAsync(user, cancellation);
             _changes.Add($"invalidated the keys that user {user} created");
@@ -128,7 +128,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     /// <summary>Invalidates the keys that should no longer work, and updates the permissions of the remaining keys.</summary>
     /// <returns>Null unless the published login needs a new key.</returns>
-    private async Task<Lack?> TidyAsync(
+    private async Task<MissingKey?> TidyAsync(
         string account,
         IReadOnlyList<NativeUser> users,
         IReadOnlyList<ApiKeyInfo> allKeys,
@@ -142,7 +142,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var present = await PublishedHolderAsync(account, holders, cancellation);
         var lack = present is null
             ? null
-            : await LackAsync(account, present, ids.GetValueOrDefault(present.Username), keys, cancellation);
+            : await FindMissingKeyAsync(account, present, ids.GetValueOrDefault(present.Username), keys, cancellation);
 
         var kept = new Dictionary<string, NativeUser>();
         foreach (var (user, id) in ids)
@@ -158,7 +158,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         }
 
         var unwanted = keys.Values.Where(key => !key.Invalidated && !kept.ContainsKey(key.Id)).ToList();
-        await EndAsync(account, unwanted, cancellation);
+        await InvalidateAsync(account, unwanted, cancellation);
 
         foreach (var (id, holder) in kept) await UpdateAsync(account, keys[id], holder, cancellation);
         return lack;
@@ -175,7 +175,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <returns>Null when this user's key is valid and is published in SSM.</returns>
-    private async Task<Lack?> LackAsync(
+    private async Task<MissingKey?> FindMissingKeyAsync(
         string account,
         NativeUser user,
         string? id,
@@ -198,7 +198,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return key.WorksAt(clock.Now) ? null : "has expired";
     }
 
-    private async Task EndAsync(string account, List<ApiKeyInfo> keys, CancellationToken cancellation)
+    private async Task InvalidateAsync(string account, List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         await superuser.InvalidateApiKeysAsync(keys.ConvertAll(key => key.Id), cancellation);
         if (keys.Count > 0) _changes.Add($"invalidated {Words.Count(keys.Count, "key")} of {account}");
@@ -206,12 +206,12 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     private async Task UpdateAsync(string account, ApiKeyInfo key, NativeUser holder, CancellationToken cancellation)
     {
-        var rights = await RightsAsync(holder, cancellation);
-        if (rights.AreThoseOf(key)) return;
+        var permissions = await PermissionsAsync(holder, cancellation);
+        if (permissions.Matches(key)) return;
 
         try
         {
-            await superuser.UpdateApiKeyAsync(key.Id, rights.Roles, rights.Metadata(account), cancellation);
+            await superuser.UpdateApiKeyAsync(key.Id, permissions.Roles, permissions.Metadata(account), cancellation);
             _changes.Add($"updated the permissions of a key of {account}");
         }
         catch (ElasticsearchException e)
@@ -224,13 +224,13 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         }
     }
 
-    private async Task MakeAsync(string account, Lack lack, CancellationToken cancellation)
+    private async Task CreateAsync(string account, MissingKey lack, CancellationToken cancellation)
     {
         var user = lack.User.Username;
-        var rights = await RightsAsync(lack.User, cancellation);
+        var permissions = await PermissionsAsync(lack.User, cancellation);
         var days = KeyChoice.In(lack.User.Metadata).Days;
 
-        var key = await superuser.CreateApiKeyAsync(user, rights.Roles, rights.Metadata(account), days, cancellation);
+        var key = await superuser.CreateApiKeyAsync(user, permissions.Roles, permissions.Metadata(account), days, cancellation);
         await _published.PublishAsync(account, user, key, cancellation);
 
         _changes.Add($"created a key for {account}");
@@ -238,11 +238,11 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             _warnings.Add($"the API key of {account} {lack.Why}, so Quorum stored a new key in SSM: restart the clients that use it");
     }
 
-    private async Task<KeyRights> RightsAsync(NativeUser user, CancellationToken cancellation)
+    private async Task<ApiKeyPermissions> PermissionsAsync(NativeUser user, CancellationToken cancellation)
     {
         var named = string.Join(',', user.Roles.Select(Uri.EscapeDataString));
         var roles = await superuser.DefinitionsAsync($"/_security/role/{named}".TrimEnd('/'), cancellation);
-        return KeyRights.Of(user, roles ?? []);
+        return ApiKeyPermissions.Of(user, roles ?? []);
     }
 
     private static string NeedsTunnel(string account) =>
@@ -250,5 +250,5 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     /// <summary>Indicates that the user of the published login has no valid API key.</summary>
     /// <param name="Why">What happened to the user's last key; null if the user never had a key.</param>
-    private sealed record Lack(NativeUser User, string? Why);
+    private sealed record MissingKey(NativeUser User, string? Why);
 }

@@ -18,7 +18,7 @@ public sealed partial record AccountRequest(
     AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
 {
     /// <summary>If null, an existing application keeps its permissions and a new application gets the narrow permissions.</summary>
-    internal ApplicationRights? Rights { get; init; }
+    internal ApplicationRights? Permissions { get; init; }
 
     /// <summary>If null, the login keeps its current API key setting.</summary>
     internal KeyChoice? Key { get; init; }
@@ -41,11 +41,11 @@ public sealed partial record AccountRequest(
         // Indices, permissions and an API key can be specified only with the action Create.
         var conflict = chosenAction == LoginAction.Create ? null : $"omit this option when you use --login-action {action}";
         var patterns = ReadIndices(kind, indices, conflict, problems);
-        var chosenRights = ReadRights(rights, conflict, problems);
+        var chosenPermissions = ReadPermissions(rights, conflict, problems);
         var chosenKey = ReadKey(key, conflict, problems);
 
         if (problems.Count > 0) throw new InputException(problems);
-        return new(kind, name, chosenAction, patterns) { Rights = chosenRights, Key = chosenKey };
+        return new(kind, name, chosenAction, patterns) { Permissions = chosenPermissions, Key = chosenKey };
     }
 
     private static void CheckName(AccountKind kind, string name, List<InputProblem> problems)
@@ -79,7 +79,7 @@ public sealed partial record AccountRequest(
         return patterns;
     }
 
-    private static ApplicationRights? ReadRights(string? rights, string? conflict, List<InputProblem> problems)
+    private static ApplicationRights? ReadPermissions(string? rights, string? conflict, List<InputProblem> problems)
     {
         if (rights is null) return null;
 
@@ -117,7 +117,7 @@ public sealed partial record AccountRequest(
             var command = AdviceTo(Action);
             var indices = string.Join('+', Indices);
             if (indices.Length > 0) command = command.With($"--{Kind}-indices".ToLowerInvariant(), indices);
-            if (Rights is { } rights) command = command.With("--application-rights", ApplicationRole.Word(rights));
+            if (Permissions is { } rights) command = command.With("--application-rights", ApplicationRole.Word(rights));
             return Key is null ? command : command.With("--login-key", Key);
         }
     }

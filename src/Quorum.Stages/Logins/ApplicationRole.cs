@@ -39,9 +39,9 @@ internal static class ApplicationRole
         "indices:admin/analyze", "indices:admin/reload_analyzers", "indices:admin/cache/clear",
     ];
 
-    public static ClusterRole For(string application, ApplicationRights rights)
+    public static ClusterRole For(string application, ApplicationRights permissions)
     {
-        string[] privileges = rights switch
+        string[] privileges = permissions switch
         {
             ApplicationRights.Narrow => Narrow,
             ApplicationRights.Rollover => [.. Narrow, "indices:admin/rollover"],
@@ -49,9 +49,9 @@ internal static class ApplicationRole
         };
         IndexRights[] indices = [new(application, privileges), new($"{application}-*", privileges)];
 
-        return new(Prefix + application, [.. Account.Greeting], indices)
+        return new(Prefix + application, [.. Account.ConnectPrivileges], indices)
         {
-            RightsMark = rights == ApplicationRights.Wide ? null : Word(rights),
+            PermissionsMark = permissions == ApplicationRights.Wide ? null : Word(permissions),
         };
     }
 
@@ -60,8 +60,8 @@ internal static class ApplicationRole
     /// not preserved.
     /// </summary>
     /// <param name="role">The role as the cluster stores it.</param>
-    public static ApplicationRights RightsOf(JsonNode role) =>
-        Parse(role["metadata"]?[ClusterRole.RightsKey]?.ToString()) ?? ApplicationRights.Wide;
+    public static ApplicationRights PermissionsOf(JsonNode role) =>
+        Parse(role["metadata"]?[ClusterRole.PermissionsKey]?.ToString()) ?? ApplicationRights.Wide;
 
     /// <returns>Null unless the word is one of <see cref="Choices"/>.</returns>
     public static ApplicationRights? Parse(string? word) => word?.ToLowerInvariant() switch
@@ -71,5 +71,5 @@ internal static class ApplicationRole
         _ => null,
     };
 
-    public static string Word(ApplicationRights rights) => $"{rights}".ToLowerInvariant();
+    public static string Word(ApplicationRights permissions) => $"{permissions}".ToLowerInvariant();
 }

@@ -64,7 +64,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal async Task<bool> EnsurePasswordAsync(Account account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account.Name, cancellation);
-        account = await WithKeptRightsAsync(account, cancellation);
+        account = await WithCurrentPermissionsAsync(account, cancellation);
         var storedKey = KeyChoice.In(users.Count > 0 ? users[0].Metadata : null);
         account = account with { Key = account.Key ?? storedKey };
 
@@ -108,7 +108,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         // Reuse the password if SSM still has it. Running clients may still use it even though the cluster's user or the login parameter is
         // missing.
-        var name = login?.User ?? (users.Count == 1 ? users[0].Username : Twins(account.Name)[0]);
+        var name = login?.User ?? (users.Count == 1 ? users[0].Username : UserNamesOf(account.Name)[0]);
         var password = login?.Password
             ?? await store.ReadAsync(names.UserPassword(name), cancellation)
             ?? Passwords.Make();
@@ -117,14 +117,14 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Fills in an application's current permissions from the cluster if none were specified.</summary>
-    internal async Task<Account> WithKeptRightsAsync(Account account, CancellationToken cancellation)
+    internal async Task<Account> WithCurrentPermissionsAsync(Account account, CancellationToken cancellation)
     {
-        if (!account.KeepsItsRights) return account;
+        if (!account.KeepsItsPermissions) return account;
 
         var name = account.OwnRole!.Name;
         var roles = await client.DefinitionsAsync($"/_security/role/{Uri.EscapeDataString(name)}", cancellation);
         var stored = roles?[name];
-        return account.WithRights(stored is null ? ApplicationRights.Narrow : ApplicationRole.RightsOf(stored));
+        return account.WithPermissions(stored is null ? ApplicationRights.Narrow : ApplicationRole.PermissionsOf(stored));
     }
 
     /// <summary>Returns the enabled applications that still have the wide permissions of an earlier release. Reads no secrets.</summary>
@@ -138,7 +138,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return [.. enabled.Where(account => IsWide(roles[ApplicationRole.Prefix + account.Name]))];
 
         static bool IsWide(JsonNode? role) =>
-            role is not null && ApplicationRole.RightsOf(role) == ApplicationRights.Wide;
+            role is not null && ApplicationRole.PermissionsOf(role) == ApplicationRights.Wide;
     }
 
     /// <summary>
@@ -161,7 +161,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             if (definitions?[name] is not JsonObject role) continue;
 
             var before = role.DeepClone();
-            AddMissingRights(role, usesKibana: hasKibana && account.IsReader);
+            AddMissingPrivileges(role, usesKibana: hasKibana && account.IsReader);
             if (JsonNode.DeepEquals(before, role)) continue;
 
             await client.DefineAsync(path, role, cancellation);
@@ -171,11 +171,11 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return changed;
     }
 
-    private static void AddMissingRights(JsonObject role, bool usesKibana)
+    private static void AddMissingPrivileges(JsonObject role, bool usesKibana)
     {
-        var rights = role["cluster"]!.AsArray();
-        var missing = Account.Greeting.Except(rights.GetValues<string>()).ToList();
-        foreach (var right in missing) rights.Add((JsonNode)right);
+        var privileges = role["cluster"]!.AsArray();
+        var missing = Account.ConnectPrivileges.Except(privileges.GetValues<string>()).ToList();
+        foreach (var privilege in missing) privileges.Add((JsonNode)privilege);
 
         if (usesKibana && role["applications"] is JsonArray { Count: 0 } applications)
             applications.Add(ClusterRole.InKibana);
@@ -198,7 +198,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         if (AccountKeys.MayHaveKey(present)) await Keys.RequireTunnelAsync(account, cancellation);
 
-        var next = Twins(account).Single(name => name != present.Username);
+        var next = UserNamesOf(account).Single(name => name != present.Username);
         await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
         await AlignKeysAsync(account, cancellation);
         return true;
@@ -212,14 +212,14 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>Resumes an interrupted rotation from the given user to the account's other user.</summary>
-    internal async Task FinishRotationAsync(string account, string former, CancellationToken cancellation)
+    internal async Task FinishRotationAsync(string account, string previous, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
         var users = await UsersAsync(account, cancellation);
-        var present = users.FirstOrDefault(user => user.Username == former);
-        if (present is not null && login?.User == former)
+        var present = users.FirstOrDefault(user => user.Username == previous);
+        if (present is not null && login?.User == previous)
         {
-            var next = Twins(account).Single(name => name != former);
+            var next = UserNamesOf(account).Single(name => name != previous);
             await PublishAsync(account, present with { Username = next }, Passwords.Make(), cancellation);
         }
 
@@ -237,8 +237,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (login is null) return false;
 
         var users = await UsersAsync(account, cancellation);
-        var former = users.FirstOrDefault(user => user.Username != login.User);
-        if (former is null) return false;
+        var previous = users.FirstOrDefault(user => user.Username != login.User);
+        if (previous is null) return false;
 
         var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
         if (hasNewKey)
@@ -247,8 +247,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
                     + "so its clients still use the previous key.",
                 $"restart the clients that log in as {account}, then run {Advice.Again}");
 
-        await Keys.AlignAsync(account, [.. users.Except([former])], cancellation);
-        await DeleteUserAsync(former.Username, cancellation);
+        await Keys.AlignAsync(account, [.. users.Except([previous])], cancellation);
+        await DeleteUserAsync(previous.Username, cancellation);
         return true;
     }
 
@@ -260,7 +260,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         await ForgetDisabledAsync(account, cancellation);
 
         await Keys.AlignAsync(account, users: [], cancellation);
-        foreach (var gone in Twins(account).Except(users.Select(user => user.Username)))
+        foreach (var gone in UserNamesOf(account).Except(users.Select(user => user.Username)))
             await client.InvalidateApiKeysOfAsync(gone, cancellation);
 
         foreach (var role in OwnRoles(account)) await client.DeleteRoleAsync(role, cancellation);
@@ -286,7 +286,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         await store.WriteAsync(names.Disabled(account), "true", overwrite: true, cancellation);
         await Keys.AlignAsync(account, users: [], cancellation);
-        foreach (var user in Twins(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
+        foreach (var user in UserNamesOf(account)) await client.InvalidateApiKeysOfAsync(user, cancellation);
     }
 
     private async Task ForgetDisabledAsync(string account, CancellationToken cancellation)
@@ -316,7 +316,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
     private async Task<IReadOnlyList<NativeUser>> UsersAsync(string account, CancellationToken cancellation)
     {
-        var users = await client.UsersAsync(Twins(account), cancellation);
+        var users = await client.UsersAsync(UserNamesOf(account), cancellation);
         var foreign = users.FirstOrDefault(user => AccountOf(user) != account);
         if (foreign is null) return users;
 
@@ -333,7 +333,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         .. Account.Monitoring(account).Roles,
     ];
 
-    internal static string[] Twins(string account) => [$"{account}-a", $"{account}-b"];
+    internal static string[] UserNamesOf(string account) => [$"{account}-a", $"{account}-b"];
 
     private static NativeUser UserOf(Account account, string name)
     {

@@ -92,10 +92,10 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
         if (caPem is null) yield break;
         yield return ("ca.crt", caPem);
-        yield return ("policy.json", Json(new { Version = "2012-10-17", Statement = Rights() }));
+        yield return ("policy.json", Json(new { Version = "2012-10-17", Statement = PolicyStatements() }));
     }
 
-    private IEnumerable<object> Rights()
+    private IEnumerable<object> PolicyStatements()
     {
         var parameters = Secrets.Select(secret => secret.Arn);
         yield return new { Effect = "Allow", Action = "ssm:GetParameters", Resource = parameters };

@@ -43,7 +43,7 @@ internal abstract record LoginCommand : Command
         { Key.IsWanted: true } => $"would create or update the role, user, login and API key of {request.Name}",
         { Key.IsWanted: false } =>
             $"would create or update the role, user and login of {request.Name}, and invalidate its API key",
-        { Rights: { } rights } =>
+        { Permissions: { } rights } =>
             $"would create or update the login of {request.Name}, with the permissions \"{ApplicationRole.Word(rights)}\"",
         { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the previous login working",
@@ -160,14 +160,14 @@ internal abstract record LoginCommand : Command
             AccountKind.Monitoring => Account.Monitoring(name),
             _ => Account.Reader(name, Request.Indices),
         };
-        return Request.Rights is { } rights ? account.WithRights(rights) : account;
+        return Request.Permissions is { } rights ? account.WithPermissions(rights) : account;
     }
 
     /// <summary>Refuses to change a login that is declared in <c>users.yml</c> or belongs to another kind of account.</summary>
     private void RequireOwnName(Account present, Account wanted)
     {
         var name = present.Name;
-        var changesEntry = Request.Indices.Count > 0 || Request.Rights is not null || Request.Key is not null;
+        var changesEntry = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
         if (present.Declared && (Request.Action == LoginAction.Remove || changesEntry))
             throw new StageException(
                 $"{name} is declared in cluster/users.yml.", $"change it there, then run {Advice.Deploy}");
@@ -192,25 +192,25 @@ internal abstract record LoginCommand : Command
         var indices = Words.List(wanted.OwnRole!.Indices.Select(rights => rights.Pattern));
         if (present is null && indices.Length == 0) throw IndicesAreMissing(wanted);
 
-        var keepsRights = present is not null && (present.Declared || indices.Length == 0);
-        var account = keepsRights ? present! : await accounts.WithKeptRightsAsync(wanted, cancellation);
+        var keepsPermissions = present is not null && (present.Declared || indices.Length == 0);
+        var account = keepsPermissions ? present! : await accounts.WithCurrentPermissionsAsync(wanted, cancellation);
         var changed = await accounts.EnsureAsync(account with { Key = Request.Key }, cancellation);
 
-        var summary = keepsRights ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}";
+        var summary = keepsPermissions ? $"{wanted.Name} has a login" : $"{wanted.Name} may {Verb} {indices}";
         var tool = Advice.To(wanted.OwnRole.UsesKibana ? "Kibana" : "Connect");
         var next = Request.Kind == AccountKind.Monitoring ? Advice.Docs("metrics") : tool.With("--connect-as", wanted.Name);
         var outcome = Outcome(changed, summary).Advising(next);
 
-        var changesLife = Request.Key is { IsWanted: true }
+        var changesLifetime = Request.Key is { IsWanted: true }
             && present?.Key is { IsWanted: true }
             && Request.Key != present.Key;
-        if (changesLife)
+        if (changesLifetime)
         {
             var rotate = Request.AdviceTo(LoginAction.Rotate);
             outcome = outcome.Warn($"the new lifetime applies only to the login's next API key; to create that key now, run {rotate}");
         }
 
-        return account.Rights is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
+        return account.Permissions is { } kind ? outcome.With("Rights", ApplicationRole.Word(kind)) : outcome;
     }
 
     private InputException IndicesAreMissing(Account wanted)
@@ -238,8 +238,8 @@ internal abstract record LoginCommand : Command
             case LoginAction.Rotate:
                 return await RotateAsync(run, accounts, name);
             case LoginAction.Retire:
-                var hadFormer = await accounts.RetireAsync(name, cancellation);
-                return Outcome(hadFormer, $"only the current login of {name} works");
+                var hadPrevious = await accounts.RetireAsync(name, cancellation);
+                return Outcome(hadPrevious, $"only the current login of {name} works");
             default:
                 await accounts.RemoveAsync(name, cancellation);
                 return Outcome(changed: true, $"{name} can no longer log in; no index was deleted");
@@ -253,14 +253,14 @@ internal abstract record LoginCommand : Command
     private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
         Remedy retire = $"restart the clients that log in as {name}, then run {Request.AdviceTo(LoginAction.Retire)}";
-        if (run.Work.Resumed?.Goal is { } former)
+        if (run.Work.Resumed?.Goal is { } previous)
         {
-            await accounts.FinishRotationAsync(name, former, run.Cancellation);
+            await accounts.FinishRotationAsync(name, previous, run.Cancellation);
         }
         else
         {
             var only = await accounts.OnlyUserAsync(name, run.Cancellation);
-            if (only is not null) await run.Work.AimAsync(only);
+            if (only is not null) await run.Work.RecordGoalAsync(only);
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(

@@ -20,5 +20,5 @@ internal static class MonitoringRole
         ["indices:monitor/stats", "indices:monitor/settings/get", "indices:monitor/data_stream/stats", "indices:admin/aliases/get"];
 
     public static ClusterRole For(string account) =>
-        new($"quorum_monitoring_{account}", [.. Account.Greeting, .. OnTheCluster], [new("*", OnIndices)]);
+        new($"quorum_monitoring_{account}", [.. Account.ConnectPrivileges, .. OnTheCluster], [new("*", OnIndices)]);
 }

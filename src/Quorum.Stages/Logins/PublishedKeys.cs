@@ -27,7 +27,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     public async Task<Dictionary<string, string>> IdsAsync(string account, CancellationToken cancellation)
     {
         var ids = new Dictionary<string, string>();
-        foreach (var user in ClusterAccounts.Twins(account))
+        foreach (var user in ClusterAccounts.UserNamesOf(account))
         {
             var id = await store.ReadAsync(names.ApiKeyId(account, user), cancellation);
             if (id is not null) ids[user] = id;

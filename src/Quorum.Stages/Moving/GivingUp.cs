@@ -31,7 +31,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         }
 
         // Unregister the old cluster's snapshot repository, which an interrupted round leaves behind.
-        foreach (var from in run.Work.Met(Meeting.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
+        foreach (var from in run.Work.HandledAs(WorkHandling.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
             await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
         return outcome;
     }
@@ -42,7 +42,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     {
         var source = request.From == "" ? null : RestoreSource.KeyOf(request.From);
         var indices = await client.IndexSettingsAsync(run.Cancellation);
-        var copies = indices.Where(index => request.Means(index.Name) && MoveMark.Of(index, source) is not null).ToList();
+        var copies = indices.Where(index => request.Selects(index.Name) && MoveMark.Of(index, source) is not null).ToList();
         if (Deletes) await RequireUnusedAsync(copies);
         return copies;
     }

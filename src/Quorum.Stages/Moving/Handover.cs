@@ -9,7 +9,7 @@ namespace Quorum.Moving;
 /// </summary>
 internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
-    public async Task GiveAliasesAsync()
+    public async Task AddAliasesAsync()
     {
         if (plan.Old is null)
         {
@@ -27,7 +27,7 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
         if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }
 
-    public async Task GivePoliciesAsync(List<IndexSettings> copies)
+    public async Task AddPoliciesAsync(List<IndexSettings> copies)
     {
         var originals = plan.Originals.ConvertAll(index => index.Settings);
         var managed = originals.Where(index => !string.IsNullOrEmpty(index[DefinitionGap.Policy]));

@@ -16,9 +16,9 @@ internal sealed class LastComparison(
         var primaries = await client.PrimaryFactsAsync(copies, cancellation);
         var old = cluster is null
             ? null
-            : plan.Old! with { Primaries = await cluster.AskAsync(there => there.PrimaryFactsAsync(copies, cancellation)) };
+            : plan.Old! with { Primaries = await cluster.QueryAsync(there => there.PrimaryFactsAsync(copies, cancellation)) };
 
-        var made = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Means(index) && plan.Old!.HasLost(index)) ?? [];
+        var made = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.HasLost(index)) ?? [];
         return
         [
             .. copies.Select(DifferenceOf).OfType<Obstacle>(),
@@ -26,8 +26,8 @@ internal sealed class LastComparison(
         ];
 
         Obstacle? DifferenceOf(IndexSettings copy) =>
-            MoveProof.AgainstOld(copy, primaries, old)
-            ?? MoveProof.AgainstSnapshot(copy.Name, [.. origins[copy.Name]], plan.Snapshot.Snapshot, plan.DetailOf(copy.Name));
+            MoveProof.CompareWithOld(copy, primaries, old)
+            ?? MoveProof.CompareWithSnapshot(copy.Name, [.. origins[copy.Name]], plan.Snapshot.Snapshot, plan.DetailOf(copy.Name));
     }
 
     public async Task<List<string>> LinesAsync()

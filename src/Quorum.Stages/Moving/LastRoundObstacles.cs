@@ -12,14 +12,14 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     public List<Obstacle> Find()
     {
         var originals = plan.Originals.ConvertAll(index => index.Name);
-        var unseen = old.Primaries.Select(index => index.Key).Where(IsMeant).Except(old.Indices.Keys);
+        var unseen = old.Primaries.Select(index => index.Key).Where(IsSelected).Except(old.Indices.Keys);
         var silent = originals.Where(index => MoveMark.WritesOf(old.Primaries[index]) is null);
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
         var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.Saved.Contains(index));
 
         // An index that is newer than the snapshot is a problem only in the last round. Before that, a later snapshot will include it.
         var unsaved = originals.Except(plan.Indices);
-        unsaved = plan.Request.IsLast ? unsaved.Union(plan.Younger) : unsaved.Except(plan.Younger);
+        unsaved = plan.Request.IsLast ? unsaved.Union(plan.NewerThanSnapshot) : unsaved.Except(plan.NewerThanSnapshot);
 
         List<Obstacle> obstacles =
         [
@@ -45,7 +45,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
     }
 
-    private bool IsMeant(string index) => plan.Request.Means(index) && RestoreSelection.StreamOf(index) is null;
+    private bool IsSelected(string index) => plan.Request.Selects(index) && RestoreSelection.StreamOf(index) is null;
 
     /// <summary>
     /// Compares the indices already restored from this snapshot with their originals. Newer writes on the old cluster count as a problem
@@ -53,9 +53,9 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     /// </summary>
     private IEnumerable<Obstacle> Disproved()
     {
-        var copies = plan.Indices.Except(plan.Younger).Where(plan.HasCome).Select(index => plan.Site.Indices[index]);
+        var copies = plan.Indices.Except(plan.NewerThanSnapshot).Where(plan.IsRestored).Select(index => plan.Site.Indices[index]);
         return copies.Where(copy => !copy.IsClosed && (plan.Request.IsLast || old.OriginalOf(copy) is null))
-            .Select(copy => MoveProof.AgainstOld(copy, plan.Primaries, old))
+            .Select(copy => MoveProof.CompareWithOld(copy, plan.Primaries, old))
             .OfType<Obstacle>();
     }
 

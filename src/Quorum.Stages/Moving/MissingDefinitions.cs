@@ -38,7 +38,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
 
         await CompareSettingsAsync(old);
-        foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: CureOf(id))))
+        foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: FixFor(id))))
         {
             var names = Words.List(ids.Select(id => id.Name));
             Warnings.Add($"{ids.Key.Kind.Noun}s that are missing or different here: {names}; {ids.Key.Cure}");
@@ -53,16 +53,16 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
             var id = users.Key;
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
-                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{CureOf(id)}, then run {Advice.Deploy}")));
+                Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
             else
-                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {CureOf(id)}");
+                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}");
         }
     }
 
     /// <summary>Warns of cluster settings that differ. Only their names are shown, because a value may be a URL with a password.</summary>
     private async Task CompareSettingsAsync(OldCluster old)
     {
-        var theirs = await old.AskAsync(GivenSettingsAsync);
+        var theirs = await old.QueryAsync(GivenSettingsAsync);
         var ours = theirs.Count == 0 ? [] : await GivenSettingsAsync(client);
         var behind = theirs.Except(ours).Select(setting => setting.Key).Where(name => !RestoreRecord.IsPlacement(name)).ToList();
         if (behind is []) return;
@@ -76,7 +76,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     {
         try
         {
-            var given = await cluster.GivenSettingsAsync(cancellation);
+            var given = await cluster.ExplicitSettingsAsync(cancellation);
             var all = ((string[])["transient", "persistent"]).SelectMany(kind => given[kind] as JsonObject ?? []);
             return all.DistinctBy(setting => setting.Key).ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
         }
@@ -89,7 +89,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
 
     private async Task<IEnumerable<Definition>> ScriptsAsync(OldCluster old)
     {
-        var theirs = await old.AskAsync(there => there.StoredScriptsAsync(cancellation));
+        var theirs = await old.QueryAsync(there => there.StoredScriptsAsync(cancellation));
         var ours = theirs.Count == 0 ? [] : await client.StoredScriptsAsync(cancellation);
         return Kind.Script.Read(theirs).Where(script => SourceOf(script.Body) != SourceOf(ours[script.Id.Name]));
 
@@ -99,9 +99,9 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     private async Task<List<Definition>> SynonymSetsAsync(OldCluster old)
     {
         var missing = new List<Definition>();
-        foreach (var name in await old.AskAsync(SynonymSetNamesAsync))
+        foreach (var name in await old.QueryAsync(SynonymSetNamesAsync))
         {
-            if (await old.AskAsync(there => there.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } theirs) continue;
+            if (await old.QueryAsync(there => there.SynonymSetAsync(name, cancellation)) is not { Count: > 0 } theirs) continue;
 
             var ours = await client.SynonymSetAsync(name, cancellation);
             var isSame = ours is { Count: > 0 } && !SynonymRules.Differences(ours, theirs).Any();
@@ -124,7 +124,7 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
     }
 
-    private string CureOf(Id id) => _written.Contains(id)
+    private string FixFor(Id id) => _written.Contains(id)
         ? $"copy artifacts/{Folder}/{id.Kind.Folder} into {ClusterFolder.Name}/"
         : $"declare it in {ClusterFolder.Name}/{id.Kind.Folder}";
 

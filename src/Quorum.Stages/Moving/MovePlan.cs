@@ -42,7 +42,7 @@ internal sealed record MovePlan(
     public List<string> Pending => Indices.FindAll(index => !IsKept(index));
 
     /// <summary>The indices that earlier rounds have restored.</summary>
-    public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Means(index) && MarkOf(index) is not null)];
+    public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
 
     /// <summary>
     /// The copied indices to delete because their originals were deleted on the old cluster. Each must be recoverable from some snapshot.
@@ -56,10 +56,10 @@ internal sealed record MovePlan(
 
     /// <summary>The selected open indices of the old cluster, whether or not the snapshot contains them.</summary>
     public List<IndexDescription> Originals =>
-        [.. Old?.Indices.Values.Where(index => Request.Means(index.Name) && !index.Definition.IsClosed) ?? []];
+        [.. Old?.Indices.Values.Where(index => Request.Selects(index.Name) && !index.Definition.IsClosed) ?? []];
 
     /// <summary>The selected indices that were created on the old cluster after the snapshot began.</summary>
-    public List<string> Younger => [.. Originals.Where(IsYounger).Select(index => index.Name)];
+    public List<string> NewerThanSnapshot => [.. Originals.Where(IsNewerThanSnapshot).Select(index => index.Name)];
 
     /// <summary>
     /// True when aliases are restored from the snapshot. They cannot be inspected before the restore, so this is done only if this cluster
@@ -88,7 +88,7 @@ internal sealed record MovePlan(
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
     /// <summary>Returns whether the index has been fully restored from this round's snapshot.</summary>
-    public bool HasCome(string index) => MarkOf(index) is { Writes: not null } mark && mark.Taken == Snapshot.StartTimeInMillis;
+    public bool IsRestored(string index) => MarkOf(index) is { Writes: not null } mark && mark.Taken == Snapshot.StartTimeInMillis;
 
     /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
     public bool HasOtherShards(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
@@ -105,10 +105,10 @@ internal sealed record MovePlan(
     /// </summary>
     private bool IsKept(string index)
     {
-        if (!Request.IsLast && HasCome(index)) return true;
+        if (!Request.IsLast && IsRestored(index)) return true;
         if (GapOf(index) is not { NeedsRestore: false }) return false;
 
-        return HasCome(index) || HasTheSameDocuments(index);
+        return IsRestored(index) || HasTheSameDocuments(index);
     }
 
     /// <summary>
@@ -116,13 +116,13 @@ internal sealed record MovePlan(
     /// snapshot taken during indexing can contain the last write but miss an earlier write. The next snapshot is then larger.
     /// </summary>
     private bool HasTheSameDocuments(string index) =>
-        MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.AgainstOld(Site.Indices[index], Primaries, Old!) is null;
+        MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
     /// Returns whether the index was created after the snapshot. If the two times are too close to decide, the last round restores the
     /// index. Comparing the copy with the original then shows whether the snapshot held a different index with the same name.
     /// </summary>
-    private bool IsYounger(IndexDescription original)
+    private bool IsNewerThanSnapshot(IndexDescription original)
     {
         if (!long.TryParse(original.Definition[OldState.Created], CultureInfo.InvariantCulture, out var created)) return false;
 

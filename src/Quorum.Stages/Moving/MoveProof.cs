@@ -22,7 +22,7 @@ internal static class MoveProof
         saved.ShardCount > 0 && origins.Count() >= saved.ShardCount;
 
     /// <returns>Null when nothing differs.</returns>
-    public static Obstacle? AgainstSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail saved)
+    public static Obstacle? CompareWithSnapshot(string index, IReadOnlyList<ShardOrigin> origins, string snapshot, IndexDetail saved)
     {
         if (origins.Any(origin => origin.Snapshot != snapshot))
             return new(index, $"one of its shards was not restored from snapshot {snapshot}", Obstacle.Delete(index));
@@ -36,7 +36,7 @@ internal static class MoveProof
     /// <param name="primaries">This cluster's primary shards.</param>
     /// <param name="old">If null, the only check is that the copy's primary shards respond.</param>
     /// <returns>Null when nothing differs.</returns>
-    public static Obstacle? AgainstOld(IndexSettings copy, ILookup<string, ShardFacts> primaries, OldState? old)
+    public static Obstacle? CompareWithOld(IndexSettings copy, ILookup<string, ShardFacts> primaries, OldState? old)
     {
         var index = copy.Name;
         if (MoveMark.WritesOf(primaries[index]) is null)

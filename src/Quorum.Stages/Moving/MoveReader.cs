@@ -24,16 +24,16 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
         MoveSnapshot.RequireReadable(chosen, await VersionIdAsync(chosen.Snapshot), site.Oldest);
 
         var withSizes = await client.SnapshotContentsAsync(Repository, chosen.Snapshot, cancellation);
-        var primaries = await client.PrimaryFactsAsync(site.Indices.Values.Where(index => request.Means(index.Name)), cancellation);
+        var primaries = await client.PrimaryFactsAsync(site.Indices.Values.Where(index => request.Selects(index.Name)), cancellation);
         return new(request, source.Key, withSizes.Single(), site, primaries)
         {
             Old = readingOld is null ? null : await readingOld,
             Here = readingHere is null ? [] : await readingHere,
-            Saved = (await listing).SelectMany(WholeIndices).ToHashSet(),
+            Saved = (await listing).SelectMany(CompleteIndices).ToHashSet(),
         };
     }
 
-    private static IEnumerable<string> WholeIndices(SnapshotContent snapshot) =>
+    private static IEnumerable<string> CompleteIndices(SnapshotContent snapshot) =>
         snapshot.State is "SUCCESS" or "PARTIAL" ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
 
     private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
@@ -54,7 +54,7 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
     private async Task<long> VersionIdAsync(string snapshot)
     {
         var path = $"/_snapshot/{Repository}/{Uri.EscapeDataString(snapshot)}?filter_path=snapshots.version_id";
-        var answer = await client.DefinitionsAsync(path, cancellation);
-        return (long?)answer?["snapshots"]?[0]?["version_id"] ?? 0;
+        var response = await client.DefinitionsAsync(path, cancellation);
+        return (long?)response?["snapshots"]?[0]?["version_id"] ?? 0;
     }
 }

@@ -62,7 +62,7 @@ internal sealed record MoveRequest(
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
-    public bool Means(string name) =>
+    public bool Selects(string name) =>
         RestoreSelection.IsUserData(name)
         && Indices.Any(pattern => Matches(pattern, name))
         && !Except.Any(pattern => Matches(pattern, name));
@@ -75,7 +75,7 @@ internal sealed record MoveRequest(
     {
         var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));
         var names = indices.Select(index => RestoreSelection.StreamOf(index) ?? index);
-        return [.. names.Distinct().Where(Means).Order(StringComparer.Ordinal)];
+        return [.. names.Distinct().Where(Selects).Order(StringComparer.Ordinal)];
     }
 
     private static Uri? AddressOf(string? text)

@@ -56,7 +56,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var copies = (await client.IndexSettingsAsync(run.Cancellation)).IntersectBy(plan.Indices, index => index.Name).ToList();
         await WarnOfCopiesAsync(plan, copies, findings);
 
-        var outcome = request.IsLast ? await EndMoveAsync(plan, copies, origins, gaps) : await EndRoundAsync(plan, origins, adjusted);
+        var outcome = request.IsLast ? await FinishMoveAsync(plan, copies, origins, gaps) : await FinishRoundAsync(plan, origins, adjusted);
         return outcome.With("Snapshot", plan.Snapshot.Snapshot).With([.. _warnings]);
     }
 
@@ -69,7 +69,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (run.Work.Resumed?.Goal is not { Length: > 0 } goal) return false;
         if (goal != $"{Release}{await Moved.CountAsync()}") return true;
 
-        await run.Work.AimAsync("");
+        await run.Work.RecordGoalAsync("");
         return false;
     }
 
@@ -132,7 +132,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         foreach (var lack in definitions.Obstacles) Warn($"{lack.What} used by {lack.Index}; {lack.Remedy}");
     }
 
-    private async Task<StageOutcome> EndRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
+    private async Task<StageOutcome> FinishRoundAsync(MovePlan plan, ILookup<string, ShardOrigin> origins, List<string> adjusted)
     {
         await Moved.DeleteAsync(plan.Expired);
         run.Progress.Report(new("copies", "recording what was restored"));
@@ -154,7 +154,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
                 + $"then run {last}");
     }
 
-    private async Task<StageOutcome> EndMoveAsync(
+    private async Task<StageOutcome> FinishMoveAsync(
         MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionGap> gaps)
     {
         const string incomplete = "The move is not complete, and all its indices still refuse writes. These indices failed verification:";
@@ -170,11 +170,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         // The order matters: an alias may reuse the name of an index that is deleted here, and a lifecycle policy may need an alias.
         await Moved.DeleteAsync(plan.Expired);
         var handover = new Handover(client, plan, Warn, run.Cancellation);
-        await handover.GiveAliasesAsync();
-        await handover.GivePoliciesAsync(copies);
+        await handover.AddAliasesAsync();
+        await handover.AddPoliciesAsync(copies);
 
         await Moved.NoteLiftedBlocksAsync(plan);
-        await run.Work.AimAsync($"{Release}{copies.Count}");
+        await run.Work.RecordGoalAsync($"{Release}{copies.Count}");
         await Moved.ReleaseAsync();
 
         var writable = RestoreSelection.Listed(plan.Indices.Where(index => !plan.StaysReadOnly(index)));
@@ -198,7 +198,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         run.Output.Say($"Address: {address.GetLeftPart(UriPartial.Authority)}");
 
         var aliases = await client.AliasesAsync(run.Cancellation);
-        var ofMoved = aliases.Where(alias => alias.Value.Any(request.Means)).Select(alias => alias.Key);
+        var ofMoved = aliases.Where(alias => alias.Value.Any(request.Selects)).Select(alias => alias.Key);
         run.Output.Say($"Aliases: {RestoreSelection.Listed(ofMoved)}");
 
         return StageOutcome.Changed(Name, summary).Advising(

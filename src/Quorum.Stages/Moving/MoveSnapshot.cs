@@ -15,12 +15,12 @@ internal static class MoveSnapshot
 
     public static SnapshotContent Choose(IEnumerable<SnapshotContent> all, MoveRequest request)
     {
-        var ended = all.Where(each => each.State is "SUCCESS" or "PARTIAL").OrderByDescending(each => each.StartTimeInMillis).ToList();
-        var meant = ended.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
+        var finished = all.Where(each => each.State is "SUCCESS" or "PARTIAL").OrderByDescending(each => each.StartTimeInMillis).ToList();
+        var meant = finished.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
         if (meant.Count == 0)
         {
             var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
-            var present = RestoreSelection.Listed(ended.Select(each => each.Snapshot));
+            var present = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
             throw new MoveRefusedException(
                 $"{request.From} has no finished snapshot{named}. Its finished snapshots, newest first: {present}.",
                 $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Again}");
@@ -30,7 +30,7 @@ internal static class MoveSnapshot
         RequireEachPattern(chosen, request);
 
         // Without the old cluster's list of indices, only a comparison with the other snapshots can show that indices are missing.
-        if (request is { Snapshot: null, OldCluster: null }) RequireWhole(chosen, ended, request);
+        if (request is { Snapshot: null, OldCluster: null }) RequireComplete(chosen, finished, request);
         return chosen;
     }
 
@@ -55,7 +55,7 @@ internal static class MoveSnapshot
     {
         var held = (request with { Indices = ["*"], Except = [] }).NamesIn(snapshot);
         var unmatched = request.Indices.Where(pattern => !held.Exists(name => MoveRequest.Matches(pattern, name))).ToList();
-        if (unmatched.Count == 0 && held.Exists(request.Means)) return;
+        if (unmatched.Count == 0 && held.Exists(request.Selects)) return;
 
         var what = unmatched.Count == 0 ? "left to move after the exclusions" : RestoreSelection.Listed(unmatched);
         throw new MoveRefusedException(
@@ -63,7 +63,7 @@ internal static class MoveSnapshot
             "correct --move-indices or --move-except, or choose another snapshot with --move-snapshot");
     }
 
-    private static void RequireWhole(SnapshotContent chosen, List<SnapshotContent> all, MoveRequest request)
+    private static void RequireComplete(SnapshotContent chosen, List<SnapshotContent> all, MoveRequest request)
     {
         var lacking = all.SelectMany(request.NamesIn).Except(request.NamesIn(chosen)).ToList();
         if (lacking.Count == 0) return;

@@ -141,7 +141,7 @@ internal sealed class MovedIndices(
         }
         catch (ElasticsearchException e) when (IsRefusal(e))
         {
-            if (names is [var only]) return [Obstacle.InWordsOfNode(only, e.Cause ?? e.Reason)];
+            if (names is [var only]) return [Obstacle.FromRestoreError(only, e.Cause ?? e.Reason)];
 
             var half = names.Length / 2;
             return [.. await StartAsync(plan, names[..half]), .. await StartAsync(plan, names[half..])];
@@ -166,7 +166,7 @@ internal sealed class MovedIndices(
 
             var failed = new List<Obstacle>();
             foreach (var copy in waiting.DistinctBy(copy => copy.Index))
-                failed.Add(Obstacle.InWordsOfNode(copy.Index, await client.WhyUnassignedAsync(copy, cancellation)));
+                failed.Add(Obstacle.FromRestoreError(copy.Index, await client.WhyUnassignedAsync(copy, cancellation)));
 
             await RemoveHalfRestoredAsync([.. failed.Select(obstacle => obstacle.Index)]);
             return failed;
@@ -209,7 +209,7 @@ internal sealed class MovedIndices(
     [
         .. from index in await client.IndexSettingsAsync(cancellation)
            let mark = MoveMark.Of(index, source.Key)
-           where mark is not null && request.Means(index.Name)
+           where mark is not null && request.Selects(index.Name)
            select (index, mark),
     ];
 }

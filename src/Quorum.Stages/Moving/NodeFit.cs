@@ -34,9 +34,9 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
     /// <returns>Null when the node has all the plugins and word lists.</returns>
     public async Task<Obstacle?> ImageAsync(IndexDescription index)
     {
-        var said = await RefusalOfAsync(TemplateOf(index));
-        var isMissing = said is not null && Missing.Any(words => FileSystemName.MatchesSimpleExpression($"*{words}*", said));
-        return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {said}", Obstacle.AddToImage) : null;
+        var error = await RefusalOfAsync(TemplateOf(index));
+        var isMissing = error is not null && Missing.Any(words => FileSystemName.MatchesSimpleExpression($"*{words}*", error));
+        return isMissing ? new(index.Name, $"this cluster's nodes lack something that it needs: {error}", Obstacle.AddToImage) : null;
     }
 
     /// <summary>Finds the aliases whose filter this cluster's Elasticsearch version cannot parse.</summary>
@@ -57,9 +57,9 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
 
             foreach (var filter in ofIndex)
             {
-                if (await RefusalOfAsync(TemplateOf(ofIndex.Key, filter)) is { } said)
+                if (await RefusalOfAsync(TemplateOf(ofIndex.Key, filter)) is { } error)
                     obstacles.Add(new(
-                        filter.Alias, $"this cluster rejects the alias's filter: {said}", "change the filter on the old cluster"));
+                        filter.Alias, $"this cluster rejects the alias's filter: {error}", "change the filter on the old cluster"));
             }
         }
 
@@ -78,8 +78,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         foreach (var (name, value) in doubtful)
         {
             // The setting is really unknown only if the error continues after its name. Otherwise it is just not allowed on new indices.
-            var said = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
-            if (MoveRequest.Matches($"*unknown setting [*{name}] *", said ?? "")) unknown.Add(name);
+            var error = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
+            if (MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "")) unknown.Add(name);
         }
 
         return unknown;
@@ -87,8 +87,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
 
     private async Task<string?> RefusalOfAsync(JsonObject template)
     {
-        var question = template.ToJsonString();
-        if (_refusals.TryGetValue(question, out var known)) return known;
+        var cacheKey = template.ToJsonString();
+        if (_refusals.TryGetValue(cacheKey, out var known)) return known;
 
         var body = new JsonObject
         {
@@ -99,11 +99,11 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         try
         {
             await client.SimulateAsync("/_index_template", body, cancellation);
-            return _refusals[question] = null;
+            return _refusals[cacheKey] = null;
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.InternalServerError)
         {
-            return _refusals[question] = e.Cause ?? e.Reason;
+            return _refusals[cacheKey] = e.Cause ?? e.Reason;
         }
     }
 

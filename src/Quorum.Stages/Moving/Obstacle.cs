@@ -21,10 +21,10 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
         $"if you do not need its data on this cluster, delete it: {Superuser.Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
 
     /// <summary>Creates an obstacle from Elasticsearch's restore error, with a remedy that fits the error.</summary>
-    public static Obstacle InWordsOfNode(string index, string said)
+    public static Obstacle FromRestoreError(string index, string error)
     {
         // After several failed attempts, Elasticsearch's message is long and has the root cause at its end.
-        var cause = said.Split("Exception: ")[^1];
+        var cause = error.Split("Exception: ")[^1];
         return new(index, cause, RemedyFor());
 
         Remedy RemedyFor()
@@ -36,6 +36,6 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
             return $"fix the reported cause; for more details, run {Advice.Logs}";
         }
 
-        bool Has(params string[] words) => words.Any(word => said.Contains(word, StringComparison.OrdinalIgnoreCase));
+        bool Has(params string[] words) => words.Any(word => error.Contains(word, StringComparison.OrdinalIgnoreCase));
     }
 }

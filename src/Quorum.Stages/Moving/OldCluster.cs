@@ -30,23 +30,23 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
 
     private ElasticsearchClient Client => field ??= new(_http, [address], clock: clock);
 
-    public Task<OldState> ReadAsync(MoveRequest request, CancellationToken cancellation) => AskAsync(async client =>
+    public Task<OldState> ReadAsync(MoveRequest request, CancellationToken cancellation) => QueryAsync(async client =>
     {
         var root = await client.DefinitionsAsync("/", cancellation);
         if ($"{root?["version"]?["distribution"]}" == "opensearch") throw MoveSnapshot.OfOpenSearch(address.Authority);
         if (root?["version"] is null) throw Unreadable("the server at this address does not appear to be Elasticsearch");
 
         var indices = await client.DescribeIndicesAsync(names: null, cancellation);
-        var meant = indices.Values.Where(index => request.Means(index.Name)).Select(index => index.Settings);
+        var meant = indices.Values.Where(index => request.Selects(index.Name)).Select(index => index.Settings);
         return new OldState(indices, await client.PrimaryFactsAsync(meant, cancellation));
     });
 
     /// <exception cref="StageException">The old cluster rejected the request or did not respond.</exception>
-    public async Task<T> AskAsync<T>(Func<ElasticsearchClient, Task<T>> ask)
+    public async Task<T> QueryAsync<T>(Func<ElasticsearchClient, Task<T>> query)
     {
         try
         {
-            return await ask(Client);
+            return await query(Client);
         }
         catch (ElasticsearchException e)
         {

@@ -24,14 +24,14 @@ internal static class PlanText
         }
 
         var all = AllNames(plan);
-        var deleted = snapshot.Indices.Where(index => plan.Request.Means(index) && plan.Old?.HasLost(index) == true);
+        var deleted = snapshot.Indices.Where(index => plan.Request.Selects(index) && plan.Old?.HasLost(index) == true);
         (string Verb, IEnumerable<string> Names, string Why)[] groups =
         [
             ("keep", plan.Indices.Except(pending), "no new documents"),
             ("delete", plan.Expired, "deleted on the old cluster"),
             ("skip", deleted.Except(plan.Expired), "deleted on the old cluster"),
-            ("missing", plan.Younger, "newer than this snapshot; must be in the snapshot for the last round"),
-            ("skip", all.Where(name => IsUserData(name) && !plan.Request.Means(name)), "not chosen"),
+            ("missing", plan.NewerThanSnapshot, "newer than this snapshot; must be in the snapshot for the last round"),
+            ("skip", all.Where(name => IsUserData(name) && !plan.Request.Selects(name)), "not chosen"),
             ("skip", all.Where(name => name.StartsWith('.')), "names that begin with a dot never move"),
         ];
         foreach (var (verb, names, why) in groups)
@@ -53,11 +53,11 @@ internal static class PlanText
     /// <param name="unknown">The settings that the nodes do not know.</param>
     public static IEnumerable<string> Shortfalls(MovePlan plan, OldState old, IEnumerable<string> unknown)
     {
-        var closed = old.Indices.Keys.Where(index => plan.Request.Means(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
+        var closed = old.Indices.Keys.Where(index => plan.Request.Selects(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();
         if (closed.Count > 0) yield return $"closed indices are not moved unless you open them on the old cluster: {Words.List(closed)}";
 
         var streams = old.Primaries.Select(index => StreamOf(index.Key)).OfType<string>();
-        var unsaved = streams.Where(plan.Request.Means).Except(plan.Streams).ToList();
+        var unsaved = streams.Where(plan.Request.Selects).Except(plan.Streams).ToList();
         if (unsaved.Count > 0) yield return $"data streams are not moved: {Words.List(unsaved)}";
 
         foreach (var setting in unknown)

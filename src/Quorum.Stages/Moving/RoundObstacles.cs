@@ -22,12 +22,12 @@ internal sealed class RoundObstacles(MovePlan plan)
             .. plan.Indices.Intersect(plan.Snapshot.Failures.Select(failure => failure.Index)).Select(Partial),
             .. plan.Streams.Select(Stream),
             .. replaced.Select(WhyNotReplaced).OfType<Obstacle>(),
-            .. originals.SelectMany(index => MisfitsOf(index.Settings)),
+            .. originals.SelectMany(index => IncompatibilitiesOf(index.Settings)),
             .. Unexplained(),
         ];
 
         var others = plan.Pending.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
-        return [.. obstacles, .. LacksOfRoom(others)];
+        return [.. obstacles, .. DiskShortages(others)];
     }
 
     private static Obstacle Partial(string index) =>
@@ -68,7 +68,7 @@ internal sealed class RoundObstacles(MovePlan plan)
     private static Remedy BlockAgain(string index) =>
         $"add the write block again: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
 
-    private IEnumerable<Obstacle> MisfitsOf(IndexSettings old)
+    private IEnumerable<Obstacle> IncompatibilitiesOf(IndexSettings old)
     {
         var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
         var major = id / IdsPerMajor;
@@ -98,7 +98,7 @@ internal sealed class RoundObstacles(MovePlan plan)
     }
 
     /// <summary>Checks the disk space. An index that was copied earlier needs space only for its growth since then.</summary>
-    private IEnumerable<Obstacle> LacksOfRoom(List<string> indices)
+    private IEnumerable<Obstacle> DiskShortages(List<string> indices)
     {
         var growth = plan.Snapshot with { IndexDetails = indices.ToDictionary(index => index, GrowthOf) };
         var site = plan.Old is null ? Site : Site with { Indices = plan.Originals.ToDictionary(old => old.Name, old => old.Settings) };

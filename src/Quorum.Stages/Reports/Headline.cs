@@ -37,9 +37,9 @@ internal sealed partial class Headline(RunReport report)
     private string Success()
     {
         var works = _stages.FindAll(stage => !IsCheck(stage));
-        if (works.Count == 0) return $"{Name(_stages)} passed{News(", but ", ", with ")}";
+        if (works.Count == 0) return $"{Name(_stages)} passed{FindingsOrWarnings(", but ", ", with ")}";
 
-        return $"{Name(works)} {Result(works)}{News("; ", "; ")}";
+        return $"{Name(works)} {Result(works)}{FindingsOrWarnings("; ", "; ")}";
     }
 
     private string Result(List<StageOutcome> works)
@@ -100,7 +100,7 @@ internal sealed partial class Headline(RunReport report)
     }
 
     /// <summary>Returns the findings or the warning count of a successful run, because someone may have to act on them.</summary>
-    private string News(string beforeFindings, string beforeWarnings)
+    private string FindingsOrWarnings(string beforeFindings, string beforeWarnings)
     {
         if (_subject.Findings.Count > 0) return $"{beforeFindings}found {Findings}";
 

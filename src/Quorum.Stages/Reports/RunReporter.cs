@@ -55,13 +55,13 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
             Subject = subject with
             {
                 Commit = CommitOf(settings.Root, deploys: subject.Deployment is not null),
-                DeployedCommit = results.Of<Standing>()?.Commit is { } deployed ? Checkout.Short(deployed) : null,
+                DeployedCommit = results.Of<DeployedStatus>()?.Commit is { } deployed ? Checkout.Short(deployed) : null,
                 Findings = [.. Findings()],
                 Facts =
             [
                 .. results.Of<DriftReport>()?.Facts ?? [],
                 .. results.Of<RoomReport>()?.Facts ?? [],
-                .. results.Of<EndingList>()?.Facts ?? [],
+                .. results.Of<ExpiryList>()?.Facts ?? [],
             ],
             },
         };
@@ -71,6 +71,6 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
     {
         if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
         if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
-        if (results.Of<EndingList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
+        if (results.Of<ExpiryList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
     }
 }

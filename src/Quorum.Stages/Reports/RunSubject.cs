@@ -39,7 +39,7 @@ internal sealed record RunSubject
     public bool IsOfTheDeployment(string stage) => Deployment is not null && DeploymentStages.Contains(stage);
 
     /// <summary>Returns whether the stage is a deployment stage that runs before the smoke test.</summary>
-    public bool LeadsToTheCluster(string stage) => IsOfTheDeployment(stage) && stage != DeploymentStages[^1];
+    public bool IsBeforeSmokeTest(string stage) => IsOfTheDeployment(stage) && stage != DeploymentStages[^1];
 
     /// <summary>
     /// Returns the name to show for a stage: the deployment's target for a deployment stage, otherwise the stage's own name.

@@ -22,7 +22,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Of<RoomReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
         if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.ForTheIssue);
-        if (results.Of<EndingList>() is { } endings)
+        if (results.Of<ExpiryList>() is { } endings)
         {
             github.SetOutput("endings", endings.ForTheIssue);
             github.SetOutput("deploy-due", endings.IsDeployDue ? "true" : "false");
@@ -30,7 +30,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
 
         if (results.Busy is not null) github.SetOutput("busy", results.Busy);
         if (results.Of<HeldBackException>() is not null) github.SetOutput("held-back", "true");
-        if (results.CanGoOn) github.SetOutput("go-on", "true");
+        if (results.CanResume) github.SetOutput("go-on", "true");
         if (!report.Succeeded) github.SetOutput("failure", report.Failure);
         github.SetOutput("cluster", report.ClusterName);
         github.SetOutput("result", report.Succeeded ? "succeeded" : "failed");

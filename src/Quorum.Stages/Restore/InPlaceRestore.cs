@@ -10,11 +10,11 @@ namespace Quorum.Restore;
 /// The part of a restore that repairs existing indices with lost shards. It repairs as many indices as possible, and reports a next step
 /// for each of the others.
 /// </summary>
-internal sealed class InPlaceRestore(RestoreSession session, MendSite site, MendStore store, MendPlan plan)
+internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, RepairStore store, RepairPlan plan)
 {
-    private readonly List<LeftIndex> _left = [.. plan.Left];
+    private readonly List<SkippedIndex> _left = [.. plan.Left];
 
-    public MendPlan Plan => plan;
+    public RepairPlan Plan => plan;
 
     /// <summary>The part of the request that is not repaired in place, or null if nothing else was requested.</summary>
     public RestoreRequest? Others { get; private init; }
@@ -30,23 +30,23 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var run = session.Run;
         var infra = session.Cluster.Infra;
         var slots = infra.Slots.Select(slot => slot.Name).ToList();
-        var site = new MendSite(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
+        var site = new RepairSite(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
         {
             Progress = run.Progress,
-            ByCommands = session.Cluster.Connections.ByCommands,
+            ByCommands = session.Cluster.Connections.UsesRunCommand,
             ByTunnel = session.Cluster.ThroughSsm,
         };
-        var store = new MendStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
+        var store = new RepairStore(run.Context.Aws.Ssm, infra.ParameterPath, session.ClusterUuid);
         var record = await store.ReadAsync(seen.Names.Contains, run.Cancellation);
-        if (!AskedIndices.MayMend(request)) return new(session, site, store, new()) { Others = request };
+        if (!RequestedIndices.MayRepair(request)) return new(session, site, store, new()) { Others = request };
 
         var catalogue = await session.CatalogueAsync();
         var snapshots = await catalogue.ForAsync(request, seen.Oldest, until: null, run.Cancellation);
-        var asked = AskedIndices.Split(request, seen, record, snapshots, session.Record, session.Resumes);
-        var planner = new MendPlanner(site, record, catalogue, request.Snapshot);
-        var plan = await planner.PlanAsync(asked.ToMend, run.Cancellation);
-        plan.Whole.AddRange(asked.Whole);
-        return new(session, site, store, plan) { Others = asked.Rest };
+        var requested = RequestedIndices.Split(request, seen, record, snapshots, session.Record, session.Resumes);
+        var planner = new RepairPlanner(site, record, catalogue, request.Snapshot);
+        var plan = await planner.PlanAsync(requested.ToRepair, run.Cancellation);
+        plan.Intact.AddRange(requested.Intact);
+        return new(session, site, store, plan) { Others = requested.Rest };
     }
 
     /// <exception cref="StageException">The repair would discard a lost shard, and the user has not confirmed with the cluster's
@@ -68,18 +68,18 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
 
     public async Task RunAsync()
     {
-        foreach (var mend in plan.Replaced) await FinishAsync(mend.Index, resumes: true);
-        foreach (var mend in plan.Abandoned) await AbandonAsync(mend.Index);
-        foreach (var index in plan.Damaged) await MendAsync(index);
+        foreach (var repair in plan.Replaced) await FinishAsync(repair.Index, resumes: true);
+        foreach (var repair in plan.Abandoned) await AbandonAsync(repair.Index);
+        foreach (var index in plan.Damaged) await RepairAsync(index);
 
-        string[] names = [.. plan.Replaced.Select(mend => mend.Index), .. plan.Damaged.Select(index => index.Name)];
-        var mended = names.Except(_left.Select(left => left.Name)).ToList();
-        var whyYellow = mended.Count == 0 ? null : await session.Watch.ReplicasAsync(mended, Cancellation);
+        string[] names = [.. plan.Replaced.Select(repair => repair.Index), .. plan.Damaged.Select(index => index.Name)];
+        var repaired = names.Except(_left.Select(left => left.Name)).ToList();
+        var whyYellow = repaired.Count == 0 ? null : await session.Watch.ReplicasAsync(repaired, Cancellation);
         if (whyYellow is not null) session.Warn(whyYellow);
     }
 
     /// <exception cref="StageException">Some indices were not repaired. The error gives a next step for each.</exception>
-    public void RequireAllMended()
+    public void RequireAllRepaired()
     {
         if (_left.Count == 0) return;
 
@@ -90,24 +90,24 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         throw new StageException($"These indices were not repaired: {names}{reasons}", Remedy.Join(remedies));
     }
 
-    private async Task MendAsync(DamagedIndex index)
+    private async Task RepairAsync(DamagedIndex index)
     {
         // Start only if enough time is left. An interrupted repair must start over, and would have blocked writes for nothing.
-        RunEnd.Current?.Require(site.Clock.Now, index.Time?.Mend ?? TimeSpan.Zero, $"the repair of {index}");
+        RunDeadline.Current?.Require(site.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
 
-        var mend = MendOf(index.Name);
+        var repair = RepairOf(index.Name);
         try
         {
-            await PrepareAsync(mend, index);
-            await mend.ReplaceAsync(Cancellation);
+            await PrepareAsync(repair, index);
+            await repair.ReplaceAsync(Cancellation);
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
             // Do not abandon the repair once the index is replaced, because only the verified copy still has the surviving shards.
-            if (store.Record.Of(index.Name) is null || await mend.HasReplacedAsync(Cancellation)) throw;
+            if (store.Record.Of(index.Name) is null || await repair.HasReplacedAsync(Cancellation)) throw;
 
             _left.Add(failure is UnfaithfulCopyException
-                ? await new OtherWays(site).UnfaithfulAsync(index, failure.Message, Cancellation)
+                ? await new RepairAlternatives(site).UnfaithfulAsync(index, failure.Message, Cancellation)
                 : Left(index.Name, failure));
             await AbandonAsync(index.Name);
             return;
@@ -125,7 +125,7 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
 
-    private static LeftIndex Left(string index, Exception failure)
+    private static SkippedIndex Left(string index, Exception failure)
     {
         Remedy tryAgain = $"fix the cause, then run {Advice.Again}";
         var remedy = (failure as StageException)?.Remedy ?? tryAgain;
@@ -133,18 +133,18 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
     }
 
     /// <summary>Prepares the repair. After Ctrl+C or a lost response it unblocks writes, because the next run starts over anyway.</summary>
-    private async Task PrepareAsync(IndexMend mend, DamagedIndex index)
+    private async Task PrepareAsync(IndexRepair repair, DamagedIndex index)
     {
         try
         {
-            await mend.PrepareAsync(index, Cancellation);
+            await repair.PrepareAsync(index, Cancellation);
         }
         catch (Exception failure) when (failure is not StageException && !IsRefusal(failure))
         {
             // Keep the write block if another run has taken over the lock, because that run may rely on it. Errors from unblocking are
             // ignored so that they do not hide the original failure.
             if (session.Run.Context.Lock.LostTo is null)
-                await mend.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await repair.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
@@ -154,11 +154,11 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
     /// </summary>
     private async Task FinishAsync(string index, bool resumes)
     {
-        var mend = MendOf(index);
+        var repair = RepairOf(index);
         try
         {
-            if (resumes) await mend.ResumeAsync(Cancellation);
-            var result = await mend.FinishAsync(Cancellation);
+            if (resumes) await repair.ResumeAsync(Cancellation);
+            var result = await repair.FinishAsync(Cancellation);
             session.Run.Output.Say(result);
             Results.Add(result);
         }
@@ -173,8 +173,8 @@ internal sealed class InPlaceRestore(RestoreSession session, MendSite site, Mend
         var left = _left.Find(each => each.Name == index);
         if (left is { KeepsCopy: true }) return store.RemoveAsync(index, Cancellation);
 
-        return MendOf(index).TakeBackAsync(keepsRefill: left is { IsForGood: false }, Cancellation);
+        return RepairOf(index).CleanUpAsync(keepsRefill: left is { IsPermanent: false }, Cancellation);
     }
 
-    private IndexMend MendOf(string index) => new(site, store, index, session.Warn);
+    private IndexRepair RepairOf(string index) => new(site, store, index, session.Warn);
 }

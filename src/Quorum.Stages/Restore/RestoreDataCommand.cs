@@ -77,22 +77,22 @@ internal sealed record RestoreDataCommand(
         var cluster = await run.ClusterAsync();
         var declarations = ReplacesState ? new ClusterDeclarations(run.Context) : null;
 
-        return await PlanAndAsync(run, cluster, changes: true, ConfirmedAsync);
+        return await WithPlanAsync(run, cluster, changes: true, ConfirmedAsync);
 
         async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
             inPlace.RequireConfirmed(Confirm);
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
             await inPlace.AdoptRefillsAsync();
-            if (plans is null) return await OnlyMendAsync(session, inPlace);
+            if (plans is null) return await OnlyRepairAsync(session, inPlace);
 
-            var outcome = await new StateRestore(session).WithKibanaBackAsync(plans.First, async () =>
+            var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
                 var restored = await RestoreAsync(session, inPlace, plans);
                 return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
             });
 
-            inPlace.RequireAllMended();
+            inPlace.RequireAllRepaired();
             plans.RequireAllSaved(session.Repository);
 
             // Check for missing definitions last, because the restored state or cluster/ may have just added them.
@@ -137,11 +137,11 @@ internal sealed record RestoreDataCommand(
 
         // Even a dry run needs the lock to read another cluster's repository, because it must register the repository temporarily.
         await using var hold = Request.From is null ? null : await run.Context.Lock.HoldAsync(run.Cancellation);
-        return await PlanAndAsync(run, cluster, changes: false, Describe);
+        return await WithPlanAsync(run, cluster, changes: false, Describe);
 
         Task<StageOutcome> Describe(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
-            string?[] parts = [inPlace.Plan.Mends ? $"{inPlace.Plan}" : null, plans?.ToString()];
+            string?[] parts = [inPlace.Plan.HasRepairs ? $"{inPlace.Plan}" : null, plans?.ToString()];
             var restored = Words.List(parts.OfType<string>(), none: "nothing");
             return Task.FromResult(StageOutcome.Planned(Name, $"would restore {restored}"));
         }
@@ -150,7 +150,7 @@ internal sealed record RestoreDataCommand(
     /// <summary>
     /// Builds and prints the plan, then passes it to the callback. Another cluster's repository is registered only during this call.
     /// </summary>
-    private async Task<StageOutcome> PlanAndAsync(
+    private async Task<StageOutcome> WithPlanAsync(
         CommandRun run,
         ProvisionedCluster cluster,
         bool changes,
@@ -189,11 +189,11 @@ internal sealed record RestoreDataCommand(
         }
     }
 
-    private async Task<StageOutcome> OnlyMendAsync(RestoreSession session, InPlaceRestore inPlace)
+    private async Task<StageOutcome> OnlyRepairAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
         await session.ClearRecordAsync();
-        inPlace.RequireAllMended();
+        inPlace.RequireAllRepaired();
         if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore");
 
         return StageOutcome.Changed(Name, string.Join("; ", inPlace.Results), ("Snapshot", inPlace.Plan.Snapshots))
@@ -230,8 +230,8 @@ internal sealed record RestoreDataCommand(
         RequireProved(proofs, record);
         if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
 
-        var mended = inPlace.Results;
-        string[] results = proofs.Count == 0 ? [.. mended] : [.. mended, RestoreProof.Summary(proofs)];
+        var repaired = inPlace.Results;
+        string[] results = proofs.Count == 0 ? [.. repaired] : [.. repaired, RestoreProof.Summary(proofs)];
         var summary = results.Length == 0 ? $"restored {plans}" : $"restored {plans}: {string.Join("; ", results)}";
         var proofFacts = shown.Select(proof => KeyValuePair.Create($"Index {proof.Index}", $"{proof}"));
         var outcome = StageOutcome.Changed(Name, summary, ("Snapshot", record.Snapshot)).With([.. proofFacts, .. session.Warnings]);

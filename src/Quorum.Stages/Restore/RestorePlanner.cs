@@ -19,7 +19,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
     {
-        if (Record is not null && !await RecordHoldsAsync(request, site)) session.DropRecord();
+        if (Record is not null && !await RecordAppliesAsync(request, site)) session.DropRecord();
 
         // The record is written after the replaced indices are deleted. A resumed run therefore skips the deletion and keeps newer data.
         var replaced = ReplacedData.None;
@@ -31,7 +31,7 @@ internal sealed class RestorePlanner(RestoreSession session)
         if (!session.IsFromOwnRepository) await MountedIndices.RequireNoneAsync(session.Client, plans, Cancellation);
 
         if (Record is not { HasState: true }) await RequireSafeStateAsync(plans[0]);
-        var state = await new StateRestore(session).LookAsync(plans[0]);
+        var state = await new StateRestore(session).PreviewAsync(plans[0]);
         return new(plans, choice, state, snapshots.Max(each => each.EndTimeInMillis)) { Replaced = replaced };
     }
 
@@ -39,7 +39,7 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// Returns whether the record of an interrupted restore still applies. The record may be months out of date, because Elasticsearch
     /// finishes a restore even after Quorum exits. Data lost since then must be restored from the newest snapshot.
     /// </summary>
-    private async Task<bool> RecordHoldsAsync(RestoreRequest request, RestoreSite site)
+    private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite site)
     {
         var catalogue = await session.CatalogueAsync();
         var recorded = await catalogue.FirstAsync(catalogue.All.Where(each => each.Snapshot == Record!.Snapshot), _ => true, Cancellation);
@@ -58,10 +58,10 @@ internal sealed class RestorePlanner(RestoreSession session)
     /// <summary>Chooses the snapshots to restore. A resumed run considers only the snapshots that the interrupted run could see.</summary>
     private async Task<(SnapshotChoice Choice, List<SnapshotContent> Among)> ChooseAsync(RestoreRequest request, RestoreSite site)
     {
-        var asked = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
+        var requested = Record is { SnapshotsUntil: null } ? request with { Snapshot = Record.Snapshot } : request;
         var catalogue = await session.CatalogueAsync();
-        var snapshots = await catalogue.ForAsync(asked, site.Oldest, Record?.SnapshotsUntil, Cancellation);
-        return (SnapshotChoice.For(snapshots, asked, site.Oldest), snapshots);
+        var snapshots = await catalogue.ForAsync(requested, site.Oldest, Record?.SnapshotsUntil, Cancellation);
+        return (SnapshotChoice.For(snapshots, requested, site.Oldest), snapshots);
     }
 
     private async Task<List<RestorePlan>> PlansOfAsync(SnapshotChoice choice, RestoreSite site)
@@ -72,7 +72,7 @@ internal sealed class RestorePlanner(RestoreSession session)
             var name = part.Snapshot.Snapshot;
             var found = await session.Client.SnapshotContentsAsync(session.Repository, name, Cancellation);
             var snapshot = found.Single();
-            var cleared = await HiddenIndices.MakeWayAsync(session.Client, part.Request, snapshot, site, Cancellation);
+            var cleared = await HiddenIndices.WithoutPlaceholdersAsync(session.Client, part.Request, snapshot, site, Cancellation);
             plans.Add(new(part.Request, snapshot, cleared, session.Resumes));
         }
 
@@ -90,6 +90,6 @@ internal sealed class RestorePlanner(RestoreSession session)
         var password = await session.Run.Context.Aws.Ssm.FindAsync(name, Cancellation);
         var isOlderThanSnapshot = password?.LastModifiedDate?.ToUniversalTime() < plan.Snapshot.Started.UtcDateTime;
         var keepsPassword = session.IsFromOwnRepository && isOlderThanSnapshot;
-        if (!keepsPassword) await session.Logins.RequireWayBackInAsync(Cancellation);
+        if (!keepsPassword) await session.Logins.RequireFallbackLoginAsync(Cancellation);
     }
 }

@@ -123,7 +123,7 @@ internal sealed class RestoreSession
     public async Task RegainLoginAsync()
     {
         if (Record is not { HasState: false } || Logins is null) return;
-        if (!await Logins.IsIndexAwayAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
+        if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
     }
 
     /// <param name="changes">True unless this is a dry run. The repository is then unregistered at the end, even if an interrupted run
@@ -164,7 +164,7 @@ internal sealed class RestoreSession
             SnapshotsUntil = plans.SnapshotsUntil,
             Indices = isAPart ? rest.Indices : null,
         };
-        if (Logins is not null && !await Logins.IsIndexAwayAsync(Cancellation))
+        if (Logins is not null && !await Logins.IsIndexUnavailableAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };
 
         await SaveAsync(record);
@@ -190,9 +190,9 @@ internal sealed class RestoreSession
     /// Migrates the unfinished shard refills that an earlier release stored in the restore record to the repair record. Call this before
     /// writing anything else.
     /// </summary>
-    public async Task AdoptRefillsAsync(MendStore mendings)
+    public async Task AdoptRefillsAsync(RepairStore repairs)
     {
-        if (await mendings.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
+        if (await repairs.AdoptRefillsAsync(Cancellation)) await WriteAsync(_stored! with { Refilling = [] });
         if (Record is not null) Record = Record with { Refilling = [] };
     }
 

@@ -26,7 +26,7 @@ internal sealed class StateRestore(RestoreSession session)
 
     /// <summary>Checks in advance that the restore can finish after the state is replaced, and describes what will be lost.</summary>
     /// <exception cref="StageException">The restore would not be able to finish. Nothing was changed.</exception>
-    public async Task<StateOutlook> LookAsync(RestorePlan plan)
+    public async Task<StateOutlook> PreviewAsync(RestorePlan plan)
     {
         var lines = new List<string>();
         if (plan.Site.Placeholders.Count > 0)
@@ -49,7 +49,7 @@ internal sealed class StateRestore(RestoreSession session)
     }
 
     /// <summary>Runs the restore, and restarts Kibana if the restore fails or is interrupted.</summary>
-    public async Task<T> WithKibanaBackAsync<T>(RestorePlan plan, Func<Task<T>> work)
+    public async Task<T> RestartKibanaOnFailureAsync<T>(RestorePlan plan, Func<Task<T>> work)
     {
         try
         {
@@ -80,7 +80,7 @@ internal sealed class StateRestore(RestoreSession session)
             await session.SaveAsync(record);
         }
 
-        if (session.Logins is not null) await session.Logins.ForgetFormerAsync(Cancellation);
+        if (session.Logins is not null) await session.Logins.DeleteSnapshotPasswordAsync(Cancellation);
         return record;
     }
 
@@ -118,7 +118,7 @@ internal sealed class StateRestore(RestoreSession session)
                 $"clear the setting as shown by {Advice.Status}; then run {Advice.Again}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
-        if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.ByCommands)
+        if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)
             throw new StageException(
                 "Nothing was changed: Kibana would need a new service token. "
                     + "Creating it requires a tunnel, because RunCommand would keep the token in its history.",
@@ -137,8 +137,8 @@ internal sealed class StateRestore(RestoreSession session)
 
         var restored = await session.PlacementAsync();
         var names = restored.Keys.Union(record.Placement.Keys);
-        var former = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
-        if (former.Count > 0) await session.Client.PutSettingsAsync(former, Cancellation);
+        var previous = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
+        if (previous.Count > 0) await session.Client.PutSettingsAsync(previous, Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
         await PutBackBackupAsync();
@@ -189,7 +189,7 @@ internal sealed class StateRestore(RestoreSession session)
         var formed = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
         var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
 
-        var keyWarnings = await session.Keys!.EndAgainAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
+        var keyWarnings = await session.Keys!.InvalidateRevivedAsync(record.WorkingKeys, isOfThisCluster, Cancellation);
         var loginWarnings = await logins.PutBackAsync(isOfThisCluster, IsOlderThanSnapshotAsync, Cancellation);
         foreach (var warning in loginWarnings.Concat(keyWarnings)) session.Warn(warning);
 

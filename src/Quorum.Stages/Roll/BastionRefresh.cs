@@ -12,7 +12,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
 {
-    private const string Rights = "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ec2:TerminateInstances";
+    private const string Permissions = "ec2:DescribeInstances, ec2:DescribeLaunchTemplates, ec2:TerminateInstances";
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
 
@@ -20,19 +20,19 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
     public async Task<string?> FindAsync(IEnumerable<ScheduledEvent> events) =>
         events.FirstOrDefault(scheduled => scheduled.Slot is null)?.InstanceId
         ?? await AwsFailures.Explain(
-            "The bastion's instance could not be read", Rights, () => cluster.Site.Instances.OldBastionAsync(run.Cancellation));
+            "The bastion's instance could not be read", Permissions, () => cluster.Site.Instances.OldBastionAsync(run.Cancellation));
 
     /// <exception cref="StageException">No new bastion comes online in time.</exception>
     public async Task ReplaceAsync(string instance)
     {
         run.Progress.Report(new("bastion", $"replacing {instance}"));
         var wait = new Wait("the new bastion", BastionLookup.FirstWithin * 2, Pause, run.Context.Clock);
-        var hasCome = await AwsFailures.Explain("The bastion could not be replaced", Rights, async () =>
+        var isReplaced = await AwsFailures.Explain("The bastion could not be replaced", Permissions, async () =>
         {
             await cluster.Site.Instances.TerminateAsync(instance, run.Cancellation);
-            return await wait.UntilAsync(AnotherAnswersAsync, run.Cancellation);
+            return await wait.UntilAsync(AnotherIsOnlineAsync, run.Cancellation);
         });
-        if (hasCome) return;
+        if (isReplaced) return;
 
         throw new StageException(
             $"The bastion {instance} was terminated, but no new bastion is online in Systems Manager. "
@@ -41,10 +41,10 @@ internal sealed class BastionRefresh(CommandRun run, ProvisionedCluster cluster)
                 + $"run {Advice.ProvisionInfra}, then run {Advice.RefreshInstances}");
 
         // EC2 may still list the terminated instance as running for a moment.
-        async Task<bool> AnotherAnswersAsync()
+        async Task<bool> AnotherIsOnlineAsync()
         {
-            var ways = await cluster.Connections.Bastion.ReadAsync(run.Cancellation);
-            return ways.Any(way => way is { Slot: "", IsOnline: true } && way.InstanceId != instance);
+            var hosts = await cluster.Connections.Bastion.ReadAsync(run.Cancellation);
+            return hosts.Any(host => host is { Slot: "", IsOnline: true } && host.InstanceId != instance);
         }
     }
 }

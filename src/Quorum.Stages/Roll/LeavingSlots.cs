@@ -28,7 +28,7 @@ internal sealed class LeavingSlots(StageContext context)
     public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
         var kept = await KeepAsync(present, cancellation);
-        if (present is null || !TakesSomething(present)) return kept;
+        if (present is null || !RemovesSlotOrChangesRoles(present)) return kept;
 
         var (_, refusal) = await new ShapeChange(context, new(context, present)).PlanAsync(cancellation);
         if (refusal is not null) throw refusal;
@@ -55,7 +55,7 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>Returns the settings without querying AWS, for a dry run while the embedded AWS is down.</summary>
-    public Task<QuorumSettings> KeepUnaskedAsync(InfraOutputs? present, CancellationToken _)
+    public Task<QuorumSettings> KeepOfflineAsync(InfraOutputs? present, CancellationToken _)
     {
         if (present is null) return Task.FromResult(context.Settings);
 
@@ -106,7 +106,7 @@ internal sealed class LeavingSlots(StageContext context)
     /// Returns true if the settings remove a slot or change its roles for the first time. A change that an earlier run accepted is
     /// rechecked by RollService instead, which may have to restart the cluster first.
     /// </summary>
-    private bool TakesSomething(InfraOutputs present)
+    private bool RemovesSlotOrChangesRoles(InfraOutputs present)
     {
         var declared = context.Settings.Infra.Slots.ToDictionary(slot => slot.Name);
         return present.Slots.Any(slot =>

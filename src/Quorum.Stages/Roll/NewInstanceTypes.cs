@@ -13,7 +13,7 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster cluster)
 {
-    private const string Unread = "The slots' instances could not be read", Rights = "ecs:Describe*, ecs:List*, ec2:Describe*";
+    private const string Unread = "The slots' instances could not be read", Permissions = "ecs:Describe*, ecs:List*, ec2:Describe*";
 
     /// <summary>
     /// Returns the slots that need a different instance type. A slot that runs on one of its fallback types is not moved.
@@ -49,7 +49,7 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     /// normally replaced last, so that a failing image can still be rolled back. The exception is a slot that is down, because it may need
     /// the new instance's memory to start.
     /// </summary>
-    public async Task<bool> AreAllAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
+    public async Task<bool> CanBeSingleRollAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {
         if (slots.Count == 0 || LeavingSlots.AreIn(cluster.Infra) || !await cluster.HasFormedAsync(cancellation)) return false;
 
@@ -57,7 +57,7 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         var present = slots.ToDictionary(slot => slot.Name, slot => types[slot.Name].First());
         var version = context.Settings.ElasticsearchVersion;
         var unmoved = await cluster.Site.GoalAsync(image, version, register: false, cancellation, types: present);
-        var ecs = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
+        var ecs = await AwsFailures.Explain(Unread, Permissions, () => cluster.Site.Ecs.ReadAsync(unmoved, cancellation).AsTask());
 
         var keepsShape = ecs.Slots.All(service => service.Exists) && RoleChanges.Pending(unmoved, ecs).IsEmpty;
         var keepsVersion = ecs.Slots.All(service => service.Version == unmoved.Slots[0].Version);
@@ -70,11 +70,11 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     {
         var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
-        var templates = await AwsFailures.Explain(Unread, Rights, () => cluster.Site.Instances.TemplatesAsync(cancellation));
+        var templates = await AwsFailures.Explain(Unread, Permissions, () => cluster.Site.Instances.TemplatesAsync(cancellation));
         var moved = goal.Slots.Select(slot => next.ContainsKey(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
         return DeclaredAttributes.Add(new(goal.ClusterName, moved), context.Settings);
     }
 
     private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>
-        AwsFailures.Explain(Unread, Rights, () => cluster.Site.TypesAsync(cancellation));
+        AwsFailures.Explain(Unread, Permissions, () => cluster.Site.TypesAsync(cancellation));
 }

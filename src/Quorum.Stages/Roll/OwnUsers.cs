@@ -35,29 +35,29 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
             var changed = await EnsureAsync(cancellation);
             if (changed is null) return;
 
-            _result = changed.Count == 0 ? "up to date" : Made(changed);
+            _result = changed.Count == 0 ? "up to date" : DescribeChanges(changed);
             progress.Report(new("users", _result));
         }
-        catch (ElasticsearchException away) when (away.IsTemporary)
+        catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // The roll decides what to do with a cluster that does not respond.
-            progress.Report(new("users", "postponed", Detail: away.Message));
+            progress.Report(new("users", "postponed", Detail: unreachable.Message));
         }
     }
 
     /// <summary>Makes the final attempt to update the users. Unlike earlier attempts, it fails if the cluster does not respond.</summary>
     /// <returns>The outcome, with what was changed.</returns>
-    /// <exception cref="UndoneException">The users could not be checked.</exception>
+    /// <exception cref="StepFailedException">The users could not be checked.</exception>
     public async Task<StageOutcome> RequireAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         if (_result is not null) return outcome.With(Fact, _result);
 
         const string undone = "Quorum's users and roles are not checked";
-        var changed = await UndoneException.OnFailureAsync(undone, EnsureAsync(cancellation));
-        return changed is { Count: > 0 } ? outcome.With(Fact, Made(changed)) : outcome;
+        var changed = await StepFailedException.OnFailureAsync(undone, EnsureAsync(cancellation));
+        return changed is { Count: > 0 } ? outcome.With(Fact, DescribeChanges(changed)) : outcome;
     }
 
-    private static string Made(IReadOnlyList<string> changed) => $"set up {Words.List(changed)}";
+    private static string DescribeChanges(IReadOnlyList<string> changed) => $"set up {Words.List(changed)}";
 
     /// <returns>What was changed, or null for a cluster without security.</returns>
     private async Task<IReadOnlyList<string>?> EnsureAsync(CancellationToken cancellation)

@@ -63,7 +63,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var connect = await cluster.ConnectorAsync(ClusterUse.Deploy, cancellation);
 
         var elasticsearch = site.Elasticsearch(connect, shape);
-        var whole = World(connect, history, progress) with { Elasticsearch = elasticsearch };
+        var allSlots = World(connect, history, progress) with { Elasticsearch = elasticsearch };
         var world = new ReshapeWorld(WorldFor, new ReshapeAdapter(elasticsearch, site.Ecs))
         {
             BeforeFirstStep = cancelled => _proof.StartAsync(progress, cancelled),
@@ -72,7 +72,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
         // A roll of only some slots needs its own adapters, because an adapter identifies slots by their position in the goal.
-        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? whole : World(connect, history, progress);
+        RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? allSlots : World(connect, history, progress);
 
         async Task DriveAsync()
         {
@@ -93,7 +93,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     /// <exception cref="StageException">A slot needs a new instance, which could not start because the slot has a second
     /// volume.</exception>
     public Task RequireOneVolumeAsync(Goal goal, CancellationToken cancellation) =>
-        new SecondVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
+        new DuplicateVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
 
     private RollWorld World(
         Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, RollHistory history, IProgress<StageProgress> progress)
@@ -116,7 +116,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
                 await Task.WhenAll(pull.RunAsync(next, progress, cancelled), _proof.StartAsync(progress, cancelled));
             },
-            Instances = new SilentInstances(context).After(cluster.Spot.Before(site.Instances)),
+            Instances = new DisconnectedInstances(context).After(cluster.Spot.Before(site.Instances)),
         };
     }
 
@@ -157,7 +157,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             if (report.Touched.Count > 0 || history.Rolls[^1].Policy.TakesBack)
             {
                 foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
-                    outcome = await new CutSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
+                    outcome = await new InterruptedSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
 
             // Reload the synonyms if the cluster had no master before the roll, because its nodes then all started at the same time.
@@ -185,7 +185,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         try
         {
             foreach (var snapshots in await cluster.RepositoriesAsync(ClusterUse.Deploy, cancellation))
-                await new CutSnapshot(snapshots).BeginAnotherAsync(progress, cancellation);
+                await new InterruptedSnapshot(snapshots).BeginAnotherAsync(progress, cancellation);
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
@@ -196,7 +196,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
     private static void RequireInTime(RollHistory history)
     {
-        if (RunEnd.Current is not { } end) return;
+        if (RunDeadline.Current is not { } end) return;
 
         var late = history.OutOfTime;
         end.HasProgressed |= history.HasChangedSlots || late is { HasProgressed: true };

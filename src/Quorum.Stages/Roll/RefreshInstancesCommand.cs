@@ -84,7 +84,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
 
         UnwantedInstance? UnwantedOf(RollSlot slot) =>
             read.Events.FirstOrDefault(scheduled => scheduled.Slot == slot.Name) is { } found
-                ? new(found.InstanceId, $"has {found.Code} scheduled for {Ending.Day(found.At)}")
+                ? new(found.InstanceId, $"has {found.Code} scheduled for {ExpiringItem.Day(found.At)}")
                 : null;
     }
 
@@ -95,7 +95,7 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     {
         var named = NamedSlots.In(all, nameof(SlotToRefresh), SlotToRefresh!);
         var instances = run.Work.Resumed?.Goal?.Split('+') ?? await InstancesOfAsync(run, cluster, all, named);
-        await run.Work.AimAsync(string.Join('+', instances));
+        await run.Work.RecordGoalAsync(string.Join('+', instances));
 
         var unwanted = named.AsEnumerable().Zip(instances).ToDictionary();
         var slots = all.Slots.Select((slot, index) => unwanted.TryGetValue(index, out var instance)

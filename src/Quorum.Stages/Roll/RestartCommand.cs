@@ -47,7 +47,7 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
 
         // The start time identifies this restart, so that a resumed run can recognize the slots that are already done.
         var restart = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
-        await run.Work.AimAsync(restart);
+        await run.Work.RecordGoalAsync(restart);
         return await cluster.Site.RestartGoalAsync(slots, restart, register, run.Cancellation);
     }
 }

@@ -21,7 +21,7 @@ namespace Quorum.Roll;
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
     /// <summary>True if the update deploys this checkout's settings. False for a follow-up to an earlier update.</summary>
-    public bool IsOfADeployment { get; init; }
+    public bool IsPartOfDeployment { get; init; }
 
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
     {
@@ -94,7 +94,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         var stage = context.Provisioning(CheckOf(new(context)), leaving.CheckAndKeepAsync);
         if (await context.IsLocalCloudDownAsync(cancellation))
         {
-            stage = context.Provisioning(keep: leaving.KeepUnaskedAsync);
+            stage = context.Provisioning(keep: leaving.KeepOfflineAsync);
             settings = settings with { Provision = settings.Provision with { Refresh = false } };
         }
 
@@ -131,7 +131,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         // Pulumi does not use Quorum's AWS clients, so the change is announced here. It only counts as preparation, because Pulumi may
         // still find the stack locked.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
-        if (IsOfADeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
+        if (IsPartOfDeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);
 
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);

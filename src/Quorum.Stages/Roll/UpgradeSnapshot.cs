@@ -17,7 +17,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
     private const string Fact = "Snapshot before the upgrade";
 
     /// <summary>How long the snapshot is reused if the upgrade was interrupted before it restarted any node.</summary>
-    private static readonly TimeSpan Life = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
 
     /// <returns>The facts for the stage's outcome. The list is empty if the version does not change.</returns>
     /// <exception cref="StageException">There is no snapshot, and none could be taken.</exception>
@@ -37,7 +37,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         // Once a slot is upgraded, the old version cannot restore new snapshots. The pre-upgrade snapshot is then reused at any age.
         var hasBegun = running.Contains(wanted);
         if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(why, cancellation);
-        if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < Life))
+        if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < MaxAge))
             return [new(Fact, $"{newest.Repository}/{newest.Snapshot}, taken when this upgrade began")];
 
         try

@@ -14,18 +14,18 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster cluster, int slot, bool isConfirmed)
 {
-    private const string Rights = "ec2:CreateTags, ec2:DeleteTags, ec2:TerminateInstances, ssm:PutParameter";
+    private const string Permissions = "ec2:CreateTags, ec2:DeleteTags, ec2:TerminateInstances, ssm:PutParameter";
 
     private string Slot => cluster.PresentGoal.Slots[slot].Name;
 
-    public Task<StageOutcome> PreviewAsync(string stage) => AwsFailures.Explain(Failure, Rights, async () =>
+    public Task<StageOutcome> PreviewAsync(string stage) => AwsFailures.Explain(Failure, Permissions, async () =>
     {
         await RequireSafeAsync();
         var volumes = Words.List(await VolumesAsync());
         return StageOutcome.Planned(stage, $"would remove {volumes} from {Slot}, keep the volume, and terminate the slot's instance");
     });
 
-    public Task<StageOutcome> RunAsync(string stage) => AwsFailures.Explain(Failure, Rights, async () =>
+    public Task<StageOutcome> RunAsync(string stage) => AwsFailures.Explain(Failure, Permissions, async () =>
     {
         // A resumed run must not remove a new volume that the slot received after the interruption.
         var present = await VolumesAsync();
@@ -34,9 +34,9 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
         if (volumes.Count == 0) return StageOutcome.Unchanged(stage, $"the old volume was already removed from {Slot}").Advising(next);
 
         await RequireSafeAsync();
-        await run.Work.AimAsync(string.Join('+', volumes));
+        await run.Work.RecordGoalAsync(string.Join('+', volumes));
         await ForgetItsNodeAsync();
-        await EndItsInstanceAsync();
+        await TerminateInstanceAsync();
 
         var replaced = new ReplacedVolumes(() => run.Context.Aws.Ec2, run.Settings);
         foreach (var volume in volumes) await replaced.MarkAsync(volume, Slot, run.Cancellation);
@@ -81,9 +81,9 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     }
 
     /// <summary>Terminates the slot's instance, because a running instance never switches to another volume.</summary>
-    private async Task EndItsInstanceAsync()
+    private async Task TerminateInstanceAsync()
     {
-        var port = new SilentInstances(run.Context).After(cluster.Site.Instances);
+        var port = new DisconnectedInstances(run.Context).After(cluster.Site.Instances);
         var instances = await port.ReadAsync(cluster.PresentGoal, run.Cancellation);
         foreach (var instance in instances.Slots[slot]) await port.TerminateAsync(instance.Id, run.Cancellation);
     }

@@ -19,7 +19,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     /// <summary>This goal is recorded once the volume is empty.</summary>
     private const string Emptied = "emptied";
 
-    private const string Rights = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
+    private const string Permissions = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
 
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -43,7 +43,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         if (NewVolume) return await Replacement(run, cluster).RunAsync(Name);
 
         var (goal, isEmptied) = await AwsFailures.Explain(
-            $"{SlotToWipe} could not be wiped", Rights, () => WipeAsync(run, cluster));
+            $"{SlotToWipe} could not be wiped", Permissions, () => WipeAsync(run, cluster));
 
         var policy = RollPolicies.For(run.Settings) with { AutomaticRollback = false };
         var roll = new ProvedRoll(run.Context, cluster);
@@ -126,7 +126,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
         var instance = seen.Ecs.Slots[slot].ReadyInstance!;
         await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
-        await run.Work.AimAsync(Emptied);
+        await run.Work.RecordGoalAsync(Emptied);
         run.Progress.Report(new(SlotToWipe!, "emptied"));
         return goal;
     }

@@ -45,8 +45,8 @@ internal sealed record RotateSecretsCommand : Command
         var state = await StateAsync(cluster, run.Cancellation);
         var inUse = await RotationGoal.UsersInUseAsync(cluster, run.Cancellation);
         var goal = RotationGoal.Parse(run.Work.Resumed?.Goal) ?? RotationGoal.From(state, inUse, run.Settings.ClientsRestarted);
-        await run.Work.AimAsync($"{goal}");
-        if (goal.HasCertificates(state)) return await RetireAloneAsync(run, cluster, users) with { Started = started };
+        await run.Work.RecordGoalAsync($"{goal}");
+        if (goal.HasCertificates(state)) return await FinishAfterLastRollAsync(run, cluster, users) with { Started = started };
 
         var hasPasswords = goal.HasPasswords(state);
         var rotated = hasPasswords
@@ -82,7 +82,7 @@ internal sealed record RotateSecretsCommand : Command
             _ => $"resume: finish the {lastRoll}",
         };
         var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
-        var passwords = RotationGoal.GoesOnAfterClients(state, run.Settings.ClientsRestarted)
+        var passwords = RotationGoal.ResumesAfterClientRestart(state, run.Settings.ClientsRestarted)
             ? "keep the passwords that this rotation has already set"
             : $"give new passwords to {users}";
         var summary = $"would {passwords}; would {certificates}; would delete the previous users";
@@ -115,7 +115,7 @@ internal sealed record RotateSecretsCommand : Command
     }
 
     /// <summary>Finishes a rotation that was interrupted after its last roll.</summary>
-    private async Task<StageOutcome> RetireAloneAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
+    private async Task<StageOutcome> FinishAfterLastRollAsync(CommandRun run, ProvisionedCluster cluster, ClusterUsers users)
     {
         await RetireAsync(run, cluster, users);
         return WithOtherClients(StageOutcome

@@ -15,7 +15,7 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
     /// <summary>Returns the goal for a new rotation, or for a rotation that resumes without a record.</summary>
     public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
     {
-        if (GoesOnAfterClients(state, clientsRestarted)) users = [];
+        if (ResumesAfterClientRestart(state, clientsRestarted)) users = [];
 
         var isIssued = state.Step is RotationStep.Certificates or RotationStep.Distrust;
         return new(isIssued ? state.Certificates : state.Certificates + 1, users);
@@ -25,7 +25,7 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
     /// Returns true if the rotation resumes after pausing for clients to restart. Its passwords are then already changed, so it replaces no
     /// more users.
     /// </summary>
-    public static bool GoesOnAfterClients(TlsState state, bool clientsRestarted) => clientsRestarted && state.Step is not null;
+    public static bool ResumesAfterClientRestart(TlsState state, bool clientsRestarted) => clientsRestarted && state.Step is not null;
 
     /// <returns>Null if the text is not in the format of <see cref="ToString"/>.</returns>
     public static RotationGoal? Parse(string? text)

@@ -58,7 +58,8 @@ internal abstract record Command
     public virtual string? DeploysAs => null;
 
     /// <summary>Decides how this command handles work that an earlier run left unfinished.</summary>
-    public virtual Task<Meeting> MeetAsync(CommandRun run, WorkRecord earlier) => Task.FromResult(AllWorks.Meet(Finish, earlier));
+    public virtual Task<WorkHandling> HandleUnfinishedWorkAsync(CommandRun run, WorkRecord earlier) =>
+        Task.FromResult(UnfinishedWorkRules.HandlingOf(Finish, earlier));
 
     /// <summary>
     /// Returns true if this failure leaves unfinished work. The runner only calls this method if the cluster may have changed and the

@@ -15,11 +15,11 @@ namespace Quorum.Running;
 internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string path)
 {
     /// <summary>A standard SSM parameter holds this many bytes.</summary>
-    public const int MostBytes = 4096;
+    public const int MaxBytes = 4096;
 
-    private const int MostNamesInACall = 10;
+    private const int MaxNamesPerCall = 10;
 
-    public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MostBytes;
+    public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MaxBytes;
 
     /// <returns>Null for a record that is absent or damaged.</returns>
     public static T? Parse<T>(string? text, JsonSerializerOptions format)
@@ -46,11 +46,11 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<List<string?>> ReadAllAsync(IEnumerable<string> records, CancellationToken cancellation)
     {
         var texts = new List<string?>();
-        foreach (var names in records.Select(ParameterOf).Chunk(MostNamesInACall))
+        foreach (var names in records.Select(ParameterOf).Chunk(MaxNamesPerCall))
         {
-            var answer = await AwsFailures.Classify(
+            var response = await AwsFailures.Classify(
                 $"ssm:GetParameters {names[0]}", () => ssm.GetParametersAsync(new() { Names = [.. names] }, cancellation), cancellation);
-            texts.AddRange(names.Select(name => answer.Parameters?.Find(parameter => parameter.Name == name)?.Value));
+            texts.AddRange(names.Select(name => response.Parameters?.Find(parameter => parameter.Name == name)?.Value));
         }
 
         return texts;
@@ -60,7 +60,7 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)
         ? await ssm.WriteAsync(ParameterOf(record), text, overwrite, cancellation)
         : throw new RefusedPortException(
-            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MostBytes}");
+            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MaxBytes}");
 
     public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
         $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);

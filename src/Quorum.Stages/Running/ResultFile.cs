@@ -9,14 +9,14 @@ internal static class ResultFile
 {
     public const string Parameter = "Since";
 
-    public static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isWhole)
+    public static T? Read<T>(string root, string? path, JsonTypeInfo<T> type, string target, Func<T, bool> isComplete)
         where T : class
     {
         if (path is null) return null;
         try
         {
             var result = JsonSerializer.Deserialize(File.ReadAllText(Path.Combine(root, path)), type);
-            if (result is null || !isWhole(result)) throw new JsonException();
+            if (result is null || !isComplete(result)) throw new JsonException();
 
             return result;
         }

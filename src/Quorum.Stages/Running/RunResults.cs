@@ -8,7 +8,7 @@ namespace Quorum.Running;
 /// <summary>The results of a run's commands, for later commands and the report. A result is null until a command stores it.</summary>
 internal sealed class RunResults
 {
-    private readonly ConcurrentDictionary<Type, object?> _made = [];
+    private readonly ConcurrentDictionary<Type, object?> _results = [];
 
     /// <summary>The settings for all later commands, completed with values from the embedded AWS.</summary>
     public QuorumSettings? Settings { get; set; }
@@ -17,17 +17,17 @@ internal sealed class RunResults
     public string? Busy { get; set; }
 
     /// <summary>True if the run made progress before it ran out of time, so that a new run would get further.</summary>
-    public bool CanGoOn { get; set; }
+    public bool CanResume { get; set; }
 
-    public T? Of<T>() where T : class => (T?)_made.GetValueOrDefault(typeof(T));
+    public T? Of<T>() where T : class => (T?)_results.GetValueOrDefault(typeof(T));
 
     /// <summary>Stores a result and replaces any previous result of the same type.</summary>
-    public void Keep<T>(T? result) where T : class => _made[typeof(T)] = result;
+    public void Keep<T>(T? result) where T : class => _results[typeof(T)] = result;
 
     /// <summary>Stores a failed command's findings for the report.</summary>
     public void KeepEvidenceOf(Exception failure)
     {
-        if (failure is StageException { Evidence: { } evidence }) _made[evidence.GetType()] = evidence;
+        if (failure is StageException { Evidence: { } evidence }) _results[evidence.GetType()] = evidence;
         if (failure is RollLockedException) Busy = failure.Message;
     }
 

@@ -63,7 +63,7 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     /// Returns the run's single instance of a type, and creates it on first use. Features can thus keep per-run state without this class
     /// depending on them.
     /// </summary>
-    internal T Part<T>(Func<T> make) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => make());
+    internal T Part<T>(Func<T> create) where T : class => (T)_parts.GetOrAdd(typeof(T), _ => create());
 
     internal void Forget<T>() => _parts.TryRemove(typeof(T), out _);
 

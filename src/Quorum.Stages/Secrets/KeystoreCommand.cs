@@ -154,7 +154,7 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreSetting is null || !SettingName().IsMatch(KeystoreSetting) || !(KeystoreRemove || KeystoreSetting.Contains('.')))
             return "expected the name of a secure setting, e.g. s3.client.other.secret_key";
         if (KeystoreRemove && Kind == ImageKind.Kibana) return null;
-        if (Kind == ImageKind.Kibana) return KibanaSettings.WhyQuorums(KeystoreSetting);
+        if (Kind == ImageKind.Kibana) return KibanaSettings.WhyReserved(KeystoreSetting);
         if (SecureSettings.IsQuorums(KeystoreSetting)) return "Quorum manages this setting itself";
 
         return KeystoreRemove ? null : SecretSettings.WhyNotForTheKeystore(KeystoreSetting);

@@ -20,7 +20,7 @@ internal static class LoginCopies
     {
         foreach (var account in Accounts(names, there).Except(halfChanged))
         {
-            var passwords = ClusterAccounts.Twins(account).Select(names.UserPassword).Count(there.Contains);
+            var passwords = ClusterAccounts.UserNamesOf(account).Select(names.UserPassword).Count(there.Contains);
             var hasLogin = there.Contains(names.Login(account));
 
             if (hasLogin && passwords == 0) yield return (account, $"{names.UserPassword(account)}-*");
@@ -38,7 +38,7 @@ internal static class LoginCopies
 
     public static async Task RestoreAsync(ClusterSecrets secrets, LostParameters lost, CancellationToken cancellation)
     {
-        var there = lost.There;
+        var there = lost.Existing;
         var store = secrets.Store;
         var names = secrets.Names;
         foreach (var (account, _) in Missing(names, there, lost.HalfChanged))
@@ -51,7 +51,7 @@ internal static class LoginCopies
                 continue;
             }
 
-            var user = ClusterAccounts.Twins(account).Single(twin => there.Contains(names.UserPassword(twin)));
+            var user = ClusterAccounts.UserNamesOf(account).Single(twin => there.Contains(names.UserPassword(twin)));
             var password = await store.ReadAsync(names.UserPassword(user), cancellation);
             await store.WriteSecretAsync(names.Login(account), $"{user}:{password}", overwrite: false, cancellation);
         }

@@ -11,7 +11,7 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
     public static List<LostKey> Among(LostParameters lost) =>
         [.. All(lost.Names).Where(key => lost.OfTasks.Contains(key.Parameter))];
 
-    public static Remedy WaysOut(IReadOnlyList<LostKey> keys)
+    public static Remedy NextSteps(IReadOnlyList<LostKey> keys)
     {
         var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
         var costs = string.Join(", and ", keys.Select(key => key.Cost));

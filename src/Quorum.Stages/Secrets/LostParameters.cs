@@ -11,13 +11,13 @@ namespace Quorum.Secrets;
 /// <param name="OfTasks">The lost parameters that a task needs to start.</param>
 /// <param name="OfLogins">The lost parameters that a user needs to log in.</param>
 /// <param name="Containers">The containers of the services' revisions.</param>
-/// <param name="There">The parameters that exist.</param>
+/// <param name="Existing">The parameters that exist.</param>
 internal sealed record LostParameters(
     SecretNames Names,
     IReadOnlyList<string> OfTasks,
     IReadOnlyList<string> OfLogins,
     IReadOnlyList<ContainerDefinition> Containers,
-    IReadOnlySet<string> There)
+    IReadOnlySet<string> Existing)
 {
     public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
 
@@ -64,7 +64,7 @@ internal sealed record LostParameters(
     {
         var ecs = context.EcsCluster;
         var services = await ecs.ServicesAsync(cancellation);
-        var revisions = await SideBySide.ReadAsync(
+        var revisions = await ConcurrentReads.ReadAsync(
             services.Where(service => service.Status == "ACTIVE" && ForeignThings.IsOurs(service, context.Settings.ClusterName)),
             service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
             cancellation);

@@ -29,8 +29,8 @@ internal static class LostTlsState
         if (!hasNextCa) return state;
 
         // The previous generation's certificates stay in SSM until the rotation's second roll has finished.
-        var former = $"{lost.Names.Tls}/{newest - 1}/";
-        var isInSecondRoll = lost.There.Any(name => name.StartsWith(former, StringComparison.Ordinal));
+        var previous = $"{lost.Names.Tls}/{newest - 1}/";
+        var isInSecondRoll = lost.Existing.Any(name => name.StartsWith(previous, StringComparison.Ordinal));
         return isInSecondRoll
             ? state with { Step = RotationStep.Certificates }
             : state with { Step = RotationStep.Trust, Trust = Math.Max(state.Trust, newest + 1) };

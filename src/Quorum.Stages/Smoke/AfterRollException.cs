@@ -9,7 +9,7 @@ namespace Quorum.Smoke;
 internal sealed class AfterRollException(Exception failure)
     : StageException(Describe(failure), (failure as StageException)?.Remedy ?? Advice.Again, failure)
 {
-    private static string Describe(Exception failure) => failure is UndoneException
+    private static string Describe(Exception failure) => failure is StepFailedException
         ? $"The roll is done, but {failure.Message}"
         : $"The roll is done.{Environment.NewLine}{failure.Message}";
 }

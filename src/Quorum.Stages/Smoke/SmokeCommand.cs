@@ -60,8 +60,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             var wanted = run.Results.Held?.Version ?? run.Settings.ElasticsearchVersion;
             if (TestsTheCheckout) return await TestAsync(run, cluster, wanted, earlier, writes);
 
-            var look = new SmokeLook(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
-            return await look.RunAsync(cluster);
+            var standalone = new StandaloneSmokeTest(run, (deployed, version) => TestAsync(run, deployed, version, earlier, writes));
+            return await standalone.RunAsync(cluster);
         }
         finally
         {
@@ -84,7 +84,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
 
         // Start this read while the checks are still looking for a node, so that both requests share one command on the bastion.
-        var endings = new EndingsReader(cluster).ReadAsync(run.Cancellation);
+        var expiries = new ExpiryReader(cluster).ReadAsync(run.Cancellation);
         var result = await testing;
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
@@ -93,11 +93,11 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
-        run.Results.Keep(await endings);
+        run.Results.Keep(await expiries);
         var outcome = await JudgeAsync(run, cluster, result, earlier);
         string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
         outcome = outcome.Warn(warnings);
-        outcome = outcome.With([.. (await endings).Facts]);
+        outcome = outcome.With([.. (await expiries).Facts]);
         if (alarms.Count > 0)
             outcome = outcome with { Summary = $"{outcome.Summary}; see the alarms: {Advice.Status}" };
 

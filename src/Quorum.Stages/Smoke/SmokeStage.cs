@@ -96,7 +96,7 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
         var checks = SmokeChecks.All;
         var findings = checks.ToDictionary(check => check.Name, _ => new List<Finding>());
         (SmokeObservation seen, var attempt, var why) = (null!, 0, "");
-        await foreach (var _ in new Wait("the checks to pass", Deadline, Pause, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("the checks to pass", Deadline, Pause, clock).PollsAsync(cancellation))
         {
             if (++attempt > 1) expected = await again();
             progress.Report(new("cluster", attempt == 1 ? "checking" : $"checking again (attempt {attempt})", Detail: why));

@@ -89,26 +89,26 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     /// <summary>Works like <see cref="NewestAsync"/>, but may leave the snapshot's indices out.</summary>
     internal async Task<SnapshotInfo?> NewestHeadAsync(CancellationToken cancellation)
     {
-        var listing = WholeSnapshots.ReadRecentAsync(client, goal.Name, cancellation);
+        var listing = FullSnapshots.ReadRecentAsync(client, goal.Name, cancellation);
         if ((await client.RepositoriesAsync(cancellation)).All(each => each.Name != goal.Name)) return null;
 
         var recent = await listing;
-        var newest = recent.Where(WholeSnapshots.MayBeWhole).MaxBy(each => each.Ended);
-        if (newest is null || WholeSnapshots.IsOwn(newest)) return newest;
+        var newest = recent.Where(FullSnapshots.MayBeFull).MaxBy(each => each.Ended);
+        if (newest is null || FullSnapshots.IsOwn(newest)) return newest;
 
         var shards = await client.ShardsAsync(cancellation);
-        return WholeSnapshots.Newest(recent, shards.Select(copy => copy.Index));
+        return FullSnapshots.Newest(recent, shards.Select(copy => copy.Index));
     }
 
     /// <summary>Returns the newest complete snapshot that was taken for this reason, or null.</summary>
     internal ValueTask<SnapshotInfo?> NewestForAsync(string why, CancellationToken cancellation) =>
-        client.SnapshotHeadsAsync(goal.Name, $"quorum-{why}-*", cancellation).FirstOrDefaultAsync(WholeSnapshots.MayBeWhole, cancellation);
+        client.SnapshotHeadsAsync(goal.Name, $"quorum-{why}-*", cancellation).FirstOrDefaultAsync(FullSnapshots.MayBeFull, cancellation);
 
     /// <summary>Returns the name of the newest snapshot if it lacks shards, or is going to.</summary>
     internal async Task<string?> NewestIfPartialAsync(CancellationToken cancellation)
     {
-        var heads = await WholeSnapshots.NewestHeadsAsync(client, goal.Name, cancellation);
-        var newest = await heads.FirstOrDefaultAsync(each => !WholeSnapshots.IsScratch(each.Snapshot), cancellation);
+        var heads = await FullSnapshots.NewestHeadsAsync(client, goal.Name, cancellation);
+        var newest = await heads.FirstOrDefaultAsync(each => !FullSnapshots.IsScratch(each.Snapshot), cancellation);
         if (newest is not { IsRunning: true }) return newest is { State: "PARTIAL" } ? newest.Snapshot : null;
 
         var running = await client.RunningSnapshotsAsync(cancellation);

@@ -25,8 +25,8 @@ public sealed record IndexDigest(long Count, string Sha256)
         ArgumentNullException.ThrowIfNull(client);
         most = Math.Min(most, MostDocuments);
         // A new client learns from this answer which way its requests go.
-        if (!client.ByCommands) await client.RefreshAsync(index, cancellation);
-        if (client.ByCommands) return await OnTheBastionAsync(client, index, most, cancellation);
+        if (!client.UsesRunCommand) await client.RefreshAsync(index, cancellation);
+        if (client.UsesRunCommand) return await OnTheBastionAsync(client, index, most, cancellation);
         var count = await client.CountAsync(index, cancellation);
         if (count > most) return new(count, "");
         return await client.ReadDocumentsAsync(new(index), SumAsync, cancellation);

@@ -106,11 +106,11 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     /// </summary>
     private async Task<bool> DropBackupAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {
-        var former = IdsOf(RepositoryGoal.BackupName).Intersect(present.Select(policy => policy.Id)).ToList();
-        if (former is []) return false;
+        var previous = IdsOf(RepositoryGoal.BackupName).Intersect(present.Select(policy => policy.Id)).ToList();
+        if (previous is []) return false;
 
         await client.DeleteRepositoryAsync(RepositoryGoal.BackupName, cancellation);
-        foreach (var id in former) await client.DefineAsync($"/_slm/policy/{id}", body: null, cancellation);
+        foreach (var id in previous) await client.DefineAsync($"/_slm/policy/{id}", body: null, cancellation);
         return true;
     }
 }

@@ -8,7 +8,7 @@ namespace Quorum.Snapshots;
 internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IProgress<StageProgress> progress)
 {
     private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedWithin = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(250), LongestLook = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(250), LongestPoll = TimeSpan.FromSeconds(10);
 
     /// <summary>The delay before byte progress is queried. The query goes to every data node, and most snapshots finish sooner.</summary>
     private static readonly TimeSpan CountAfter = TimeSpan.FromSeconds(10);
@@ -18,8 +18,8 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
     {
         SnapshotInfo? seen = null;
         var meter = new CopyMeter(clock);
-        var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestLook, LongestLook), clock);
-        await foreach (var waited in wait.LooksAsync(cancellation))
+        var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
+        await foreach (var waited in wait.PollsAsync(cancellation))
         {
             // Most snapshots finish by the second poll. For a longer snapshot, skip the index list until it has finished.
             var isLong = waited >= CountAfter;

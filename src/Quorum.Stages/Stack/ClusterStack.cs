@@ -18,7 +18,7 @@ internal sealed class ClusterStack : IDisposable
     /// <summary>The number of recorded Pulumi runs that fit into a standard SSM parameter.</summary>
     private const int MostRuns = 6;
 
-    private static readonly Question Export = new(Topic.Stack, nameof(StackState));
+    private static readonly FactKey Export = new(Topic.Stack, nameof(StackState));
 
     private readonly StackAccess _access;
     private readonly IProgress<StageProgress> _progress;
@@ -101,7 +101,7 @@ internal sealed class ClusterStack : IDisposable
         await ReadAsync(cancellation);
         var note = RepairNote.For(State.Graph);
         note = note with { Creates = [.. State.PendingCreates, .. creates], Stale = [.. note.Stale, .. State.PendingDeletes, .. stale] };
-        await MendAsync(new() { Note = note }, cancellation, staysOnRecord: true);
+        await EditStateAsync(new() { Note = note }, cancellation, staysOnRecord: true);
     }
 
     /// <summary>Removes resources from the Pulumi state but leaves them in the account. The next update creates new ones.</summary>
@@ -110,14 +110,14 @@ internal sealed class ClusterStack : IDisposable
         if (resources.Count == 0) return;
 
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        await MendAsync(new() { Forgotten = [.. resources.Select(resource => resource.Urn)] }, cancellation);
-        foreach (var resource in resources) Log.Tell(resource.Name, "will be recreated", "the previous resource is kept");
+        await EditStateAsync(new() { Forgotten = [.. resources.Select(resource => resource.Urn)] }, cancellation);
+        foreach (var resource in resources) Log.Report(resource.Name, "will be recreated", "the previous resource is kept");
     }
 
     /// <param name="staysOnRecord">True to keep the stack marked as unfinished, because a refresh must follow.</param>
-    public async Task MendAsync(StackMend mend, CancellationToken cancellation, bool staysOnRecord = false)
+    public async Task EditStateAsync(StackRepair edit, CancellationToken cancellation, bool staysOnRecord = false)
     {
-        await WriteAsync(() => Engine.MendAsync(mend, cancellation), cancellation, staysOnRecord);
+        await WriteAsync(() => Engine.EditStateAsync(edit, cancellation), cancellation, staysOnRecord);
         await ReadAsync(cancellation);
     }
 
@@ -161,9 +161,9 @@ internal sealed class ClusterStack : IDisposable
             await NoteAsync(earlier);
 
             // Pulumi can only remove all locks at once, so every lock must belong to a Quorum run that has died.
-            if (!locked.AreAll(held => earlier.Any(run => run.HasLeft(held, Clients.HoldsClusterLock)))) throw;
+            if (!locked.AreAll(held => earlier.Any(run => run.HasAbandoned(held, Clients.HoldsClusterLock)))) throw;
 
-            Log.Tell(Settings.Profile, "removing the lock of a run that died");
+            Log.Report(Settings.Profile, "removing the lock of a run that died");
             await Engine.UnlockAsync();
             _record = _record! with { Runs = [] };
             await WriteAsync(command, cancellation, staysOnRecord);

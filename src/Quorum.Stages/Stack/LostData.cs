@@ -9,12 +9,12 @@ namespace Quorum.Stack;
 internal static class LostData
 {
     public static async Task<List<string>> DescribeAsync(
-        IReadOnlyList<GraphResource> gone, WholeWithout isWholeWithout, CancellationToken cancellation)
+        IReadOnlyList<GraphResource> gone, CompleteWithout isCompleteWithout, CancellationToken cancellation)
     {
         var losses = gone.Select(Of).OfType<string>().ToList();
         var volumes = gone.Where(resource => resource.Type == AwsTypes.Volume);
         var slots = volumes.Select(volume => volume.Tag(TaggedInstances.SlotTag)).OfType<string>().Order(StringComparer.Ordinal).ToList();
-        return slots.Count == 0 ? losses : [.. losses, OfSlots(slots, await isWholeWithout(slots, cancellation))];
+        return slots.Count == 0 ? losses : [.. losses, OfSlots(slots, await isCompleteWithout(slots, cancellation))];
     }
 
     private static string OfSlots(List<string> slots, bool hasOtherCopies)

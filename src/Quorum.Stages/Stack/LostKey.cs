@@ -58,8 +58,8 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
     {
         try
         {
-            var answer = await AwsFailures.Classify(arn, () => stack.Clients.Kms().DescribeKeyAsync(arn, cancellation), cancellation);
-            return answer.KeyMetadata;
+            var response = await AwsFailures.Classify(arn, () => stack.Clients.Kms().DescribeKeyAsync(arn, cancellation), cancellation);
+            return response.KeyMetadata;
         }
         catch (RefusedPortException)
         {

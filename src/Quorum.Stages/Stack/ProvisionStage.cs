@@ -44,7 +44,7 @@ public sealed class ProvisionStage(
     /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>
     internal SlotVolumes? Volumes { get; init; }
 
-    internal WholeWithout IsWholeWithout { get; init; } = (_, _) => Task.FromResult(false);
+    internal CompleteWithout IsCompleteWithout { get; init; } = (_, _) => Task.FromResult(false);
 
     /// <summary>Returns the release that last updated the stack, according to Quorum's own record.</summary>
     internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
@@ -74,7 +74,7 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> UpdateAndLeaveZoneAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
         var plan = await UpdateAsync(stack, former.Kept, progress, cancellation);
         if (await former.TryRemoveAsync(Access.Clock)) plan = plan.Then(await UpdateAsync(stack, settings, progress, cancellation));
 
@@ -101,7 +101,7 @@ public sealed class ProvisionStage(
         if (plan.IsEmpty) return plan;
 
         if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
-        stack.Log.TellPlan(plan, "will");
+        stack.Log.ReportPlan(plan, "will");
         progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
         try
         {
@@ -140,26 +140,26 @@ public sealed class ProvisionStage(
     internal async Task<StackPlan> PlanAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
-        var looks = settings.Provision.Refresh;
-        var strays = looks ? await new Strays(stack, cancellation).DecideAsync() : [];
+        var readsAccount = settings.Provision.Refresh;
+        var strays = readsAccount ? await new Strays(stack, cancellation).DecideAsync() : [];
         strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
-        foreach (var stray in strays) stack.Log.Tell(stray.Name, "would be adopted", $"if {stray.Id} exists and belongs to this cluster");
+        foreach (var stray in strays) stack.Log.Report(stray.Name, "would be adopted", $"if {stray.Id} exists and belongs to this cluster");
 
         settings = await KeptAsync(stack, cancellation);
-        settings = looks
+        settings = readsAccount
             ? await KeptGroups.AddFromAccountAsync(settings, stack.State.Graph, stack.Clients.Signed, cancellation)
             : KeptGroups.AddFromState(settings, stack.State.Graph);
         await RequireFitAsync(stack, progress, cancellation);
         progress.Report(new(settings.Profile, stack.State.Exists ? "planning" : "there is no stack yet"));
-        var former = await FormerSubnets.ReadAsync(stack, settings, cancellation);
+        var former = await PreviousSubnets.ReadAsync(stack, settings, cancellation);
         var plan = await PreviewOnlyAsync(stack, AmiLock.Pinned(former.Previewed), progress, cancellation);
-        if (looks) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
+        if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
-        var successors = looks ? await SuccessorsAsync(stack, plan, cancellation) : [];
+        var successors = readsAccount ? await SuccessorsAsync(stack, plan, cancellation) : [];
         plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
         plan = former.AddTo(plan);
-        stack.Log.TellPlan(plan, "would");
-        return looks ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
+        stack.Log.ReportPlan(plan, "would");
+        return readsAccount ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
     }
 
     /// <summary>Reads the outputs of the existing infrastructure without changing anything, for a later stage that runs alone.</summary>
@@ -237,13 +237,13 @@ public sealed class ProvisionStage(
         }
 
         var tags = SavedTags.OfOthers(stack.State.Graph, plan, stack.Settings.Infra);
-        if (tags.Count > 0) await stack.MendAsync(new() { ForgottenTags = tags }, cancellation);
+        if (tags.Count > 0) await stack.EditStateAsync(new() { ForgottenTags = tags }, cancellation);
         return tags.Count > 0;
     }
 
     private async Task<List<GraphResource>> SuccessorsAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
     {
-        stack.Log.TellGone(plan.Gone);
+        stack.Log.ReportMissing(plan.Gone);
         return Volumes is null || !stack.State.Exists ? [] : await Volumes.SuccessorsAsync(plan, cancellation);
     }
 
@@ -254,20 +254,20 @@ public sealed class ProvisionStage(
     private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
         // Report data loss immediately. A guard or a failure may stop this run, and the next run may no longer detect the loss.
-        var madeAgain = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
-        var losses = await LostData.DescribeAsync([.. madeAgain], IsWholeWithout, cancellation);
-        if (await WasTakenBackAsync(stack, cancellation)) losses.Add(stack.Log.BlameAnOlderRelease(plan));
+        var recreated = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
+        var losses = await LostData.DescribeAsync([.. recreated], IsCompleteWithout, cancellation);
+        if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.NoteRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
         if (check is not null) await check(plan.Steps, cancellation);
         UpdateGuards.Require(plan, stack.State.Graph, settings);
         if (Volumes is null || !stack.State.Exists || !settings.Provision.Refresh) return plan with { Warnings = losses };
 
-        var seconds = new SecondVolumes(stack.Clients.Ec2, settings, cancellation);
-        return plan with { Warnings = [.. losses, .. await seconds.CheckAsync(stack.State.Graph)] };
+        var duplicates = new DuplicateVolumes(stack.Clients.Ec2, settings, cancellation);
+        return plan with { Warnings = [.. losses, .. await duplicates.CheckAsync(stack.State.Graph)] };
     }
 
-    private async Task<bool> WasTakenBackAsync(ClusterStack stack, CancellationToken cancellation)
+    private async Task<bool> WasRevertedAsync(ClusterStack stack, CancellationToken cancellation)
     {
         var graph = stack.State.Graph;
         if (RecordedRelease is null || StackSlots.ClusterOf(graph) is null) return false;

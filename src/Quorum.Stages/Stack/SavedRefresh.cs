@@ -26,18 +26,18 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         var stale = _note.Stale.Where(urn => Graph.ByUrn(urn) is not null).Union(imported).ToList();
         var note = new RepairNote([], stale, [.. _note.OwnTags.Union(StackTags.KeysOf(adopted))]);
 
-        await stack.MendAsync(new() { Adopted = adopted, Note = note }, cancellation, staysOnRecord: true);
+        await stack.EditStateAsync(new() { Adopted = adopted, Note = note }, cancellation, staysOnRecord: true);
         return await RefreshAndSortOutAsync(stale, note);
     }
 
-    public async Task OfEverythingAsync()
+    public async Task RefreshAllAsync()
     {
         var known = Graph.Resources.Where(resource => resource.Custom).ToList();
         if (known.Count == 0) return;
 
-        await stack.MendAsync(new() { Note = _note }, cancellation, staysOnRecord: true);
+        await stack.EditStateAsync(new() { Note = _note }, cancellation, staysOnRecord: true);
         await RefreshAndSortOutAsync(urns: null, _note);
-        stack.Log.TellGone(known.Where(resource => Graph.ByUrn(resource.Urn) is null));
+        stack.Log.ReportMissing(known.Where(resource => Graph.ByUrn(resource.Urn) is null));
     }
 
     private async Task<List<GraphResource>> RefreshAndSortOutAsync(IReadOnlyList<string>? urns, RepairNote note)
@@ -48,17 +48,17 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         var foreign = Ownership.UnprovedIn(stack.State, declared, stack.Settings.ClusterName);
         var proved = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
         var found = Graph.Resources.Where(resource => resource.Custom).Select(resource => stack.State.AsFound(resource.Urn)!);
-        var mend = new StackMend
+        var repair = new StackRepair
         {
             Proved = proved.ConvertAll(resource => resource.Urn),
             Forgotten = foreign.ConvertAll(resource => resource.Urn),
             ForgottenTags = [.. StackTags.KeysOf(found).Except(note.OwnTags)],
         };
-        await stack.MendAsync(mend, cancellation);
+        await stack.EditStateAsync(repair, cancellation);
 
-        foreach (var resource in declared.Resources.IntersectBy(mend.Proved, each => each.Urn)) stack.Log.TellAdopted(resource);
+        foreach (var resource in declared.Resources.IntersectBy(repair.Proved, each => each.Urn)) stack.Log.ReportAdopted(resource);
         foreach (var resource in foreign)
-            stack.Log.Tell(resource.Name, "is left alone", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
+            stack.Log.Report(resource.Name, "is left alone", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
         return foreign;
     }
 }

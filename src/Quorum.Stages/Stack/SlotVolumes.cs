@@ -11,13 +11,13 @@ using static Quorum.Clients.Aws.TaggedInstances;
 namespace Quorum.Stack;
 
 /// <summary>Returns true when the nodes outside these slots have a master, and a started copy of every shard.</summary>
-internal delegate Task<bool> WholeWithout(IReadOnlyCollection<string> slots, CancellationToken cancellation);
+internal delegate Task<bool> CompleteWithout(IReadOnlyCollection<string> slots, CancellationToken cancellation);
 
 /// <summary>
 /// Checks the account for an existing volume before a plan creates a slot's volume. A slot finds its volume by tags, and cannot start if
 /// two volumes match.
 /// </summary>
-internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, WholeWithout isWholeWithout)
+internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, CompleteWithout isCompleteWithout)
 {
     private string Region => $"--region {settings.Region}";
 
@@ -57,7 +57,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     {
         if (misfit.Volumes is not [var volume])
         {
-            yield return $"remove the tag from each volume that {misfit.Slot} must not use: {SecondVolumes.Untag("VOLUME", settings)}";
+            yield return $"remove the tag from each volume that {misfit.Slot} must not use: {DuplicateVolumes.Untag("VOLUME", settings)}";
             yield break;
         }
 
@@ -74,7 +74,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
             + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
         yield return "only then untag the wrong volume (if you untag it earlier, the slot gets an empty volume): "
-            + $"{SecondVolumes.Untag(volume.VolumeId, settings)}";
+            + $"{DuplicateVolumes.Untag(volume.VolumeId, settings)}";
     }
 
     /// <summary>
@@ -84,11 +84,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     private async Task RequireConsentToOldDataAsync(List<Candidate> candidates, CancellationToken cancellation)
     {
         var restored = candidates.FindAll(each => each.Snapshot is not null);
-        var unasked = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
-        if (unasked.Count == 0 || await isWholeWithout(restored.ConvertAll(each => each.Slot), cancellation)) return;
+        var withoutConsent = restored.FindAll(each => !settings.Consent.AllowsThisRun(each.Consent));
+        if (withoutConsent.Count == 0 || await isCompleteWithout(restored.ConvertAll(each => each.Slot), cancellation)) return;
 
         var lines = "";
-        foreach (var each in unasked)
+        foreach (var each in withoutConsent)
         {
             var taken = await DateOfAsync(each.Snapshot!, cancellation);
             lines += $"{Environment.NewLine}  {each.Slot}: {each.Volumes[0].VolumeId} was restored from {each.Snapshot}, taken at {taken}";
@@ -98,7 +98,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             "No volume was adopted. Quorum cannot confirm that the other nodes have a master and every primary shard, "
                 + $"so data written after this EBS snapshot may be lost:{lines}",
             $"if the other slots can be recovered, recover them first: {Advice.Status}\n"
-                + $"to continue with the data from the snapshot: {settings.Consent.Allowing(unasked.Select(each => each.Consent))}");
+                + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");
     }
 
     // The snapshot may have been deleted since the volume was restored.
@@ -108,8 +108,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         return AwsFailures.OrElse(_ => unknown, async () =>
         {
             var request = new DescribeSnapshotsRequest { Filters = [new("snapshot-id", [snapshot])] };
-            var answer = await AwsFailures.Classify(snapshot, () => ec2().DescribeSnapshotsAsync(request, cancellation), cancellation);
-            return answer.Snapshots is [{ StartTime: { } start }] ? $"{start.ToUniversalTime():yyyy-MM-dd HH':'mm} UTC" : unknown;
+            var response = await AwsFailures.Classify(snapshot, () => ec2().DescribeSnapshotsAsync(request, cancellation), cancellation);
+            return response.Snapshots is [{ StartTime: { } start }] ? $"{start.ToUniversalTime():yyyy-MM-dd HH':'mm} UTC" : unknown;
         });
     }
 

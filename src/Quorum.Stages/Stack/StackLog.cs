@@ -21,20 +21,20 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
     public Dictionary<string, GraphResource> Gone { get; } = [];
 
-    public void Tell(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
+    public void Report(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
 
     public void Warn(string what) => progress.Warn(what);
 
-    public void TellAdopted(GraphResource resource)
+    public void ReportAdopted(GraphResource resource)
     {
         Adopted.Add(resource.Urn);
-        Tell(resource.Name, "adopted", resource.Id);
+        Report(resource.Name, "adopted", resource.Id);
     }
 
-    public void TellGone(IEnumerable<GraphResource> resources)
+    public void ReportMissing(IEnumerable<GraphResource> resources)
     {
         foreach (var resource in resources.Where(each => Gone.TryAdd(each.Urn, each)))
-            Tell(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
+            Report(resource.Name, "is gone", $"the account no longer has the {KindOf(resource.Type)} {resource.Id}");
     }
 
     /// <summary>
@@ -42,7 +42,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// that release removed.
     /// </summary>
     /// <returns>The warning to print.</returns>
-    public string BlameAnOlderRelease(StackPlan plan)
+    public string NoteRevertByOlderRelease(StackPlan plan)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
@@ -51,7 +51,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     }
 
     /// <param name="tense">Either "will" or "would".</param>
-    public void TellPlan(StackPlan plan, string tense)
+    public void ReportPlan(StackPlan plan, string tense)
     {
         var byVerb = StackPlan.OnceEach(plan.Steps).GroupBy(step => VerbOf(step, plan)).Where(steps => steps.Key is not null);
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
@@ -60,7 +60,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
             var lines = steps.Key is Create or Update
                 ? [Words.List(kinds.Select(kind => $"{kind.Count()} {kind.Key}"))]
                 : kinds.Select(kind => $"{kind.Key} {Words.List(kind.Order(StringComparer.Ordinal))}");
-            foreach (var line in lines) Tell($"{tense} {steps.Key}", line);
+            foreach (var line in lines) Report($"{tense} {steps.Key}", line);
         }
     }
 

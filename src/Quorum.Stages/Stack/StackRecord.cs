@@ -80,10 +80,10 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
 
     /// <summary>Returns true if this command took the lock and is no longer running.</summary>
     /// <param name="holdsClusterLock">True if the caller holds the cluster lock, which means that its previous holder has stopped.</param>
-    public bool HasLeft(StackLock held, bool holdsClusterLock)
+    public bool HasAbandoned(StackLock held, bool holdsClusterLock)
     {
         var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;
-        var isOver = (HeldClusterLock && holdsClusterLock) || Processes.HasEnded(Place, Runner.Pid);
+        var isOver = (HeldClusterLock && holdsClusterLock) || Processes.HasExited(Place, Runner.Pid);
 
         // Pulumi is a separate process, and keeps running if only the build is killed.
         var engineLives = Place == Processes.Place && held.Pid != Runner.Pid && Processes.IsAlive(held.Pid);

@@ -40,7 +40,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     {
         var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
         if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
-        RequireRights(Settings, Graph, plan);
+        RequirePermissions(Settings, Graph, plan);
         await new Strays(stack, cancellation).DecideAsync();
         return plan;
     }
@@ -52,7 +52,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         return StackPlan.Between(stack with { Resources = [.. deleted] }, StackState.Missing.Graph);
     }
 
-    public static void RequireRights(QuorumSettings settings, ResourceGraph stack, DestroyPlan plan)
+    public static void RequirePermissions(QuorumSettings settings, ResourceGraph stack, DestroyPlan plan)
     {
         var types = stack.Resources.IntersectBy(plan.Deleted, resource => resource.Urn).Select(resource => resource.Type);
         if (!settings.Provision.AsDeployRole || !types.Intersect(ProvisioningRights.ByHand).Any()) return;
@@ -70,7 +70,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
         // A fresh clone has no stack configuration, which Pulumi before 3.249 requires for a destroy.
         await stack.Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
-        if (Settings.Provision.Refresh && plan.Deleted.Count > 0) await new SavedRefresh(stack, cancellation).OfEverythingAsync();
+        if (Settings.Provision.Refresh && plan.Deleted.Count > 0) await new SavedRefresh(stack, cancellation).RefreshAllAsync();
     }
 
     /// <summary>
@@ -132,7 +132,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
             .ToList();
         if (exposed.Count == 0) return false;
 
-        await stack.WriteAsync(() => stack.Engine.MendAsync(new() { Protected = exposed }, cancellation), cancellation);
+        await stack.WriteAsync(() => stack.Engine.EditStateAsync(new() { Protected = exposed }, cancellation), cancellation);
         return true;
     }
 
@@ -142,9 +142,10 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         "s3:DeleteObjectVersion",
         s3 => s3.EmptyAsync(count => progress.Report(new(bucket.Name, "emptying", Detail: $"{count} versions deleted")), cancellation));
 
-    private Task<T> OnBucketAsync<T>(GraphResource bucket, string done, string right, Func<S3Bucket, Task<T>> call) => AwsFailures.Explain(
+    private Task<T> OnBucketAsync<T>(GraphResource bucket, string done, string permission, Func<S3Bucket, Task<T>> call) =>
+        AwsFailures.Explain(
         $"The bucket {bucket.Name} could not be {done}",
-        right,
+        permission,
         () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
 
     /// <summary>
@@ -155,9 +156,9 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     {
         if (Graph.Resources.Any(resource => DestroyPlan.Means(name, resource))) return false;
 
-        var told = StackSlots.Told(Graph);
-        IEnumerable<SlotOutputs> former = [.. told?.Slots ?? [], .. told?.KeptVolumes ?? []];
-        var volumes = former.Select(slot => slot.Name).Concat(Settings.Infra.Slots.Select(slot => slot.Name)).Select(DriftGuard.VolumeOf);
+        var saved = StackSlots.SavedOutputs(Graph);
+        IEnumerable<SlotOutputs> previous = [.. saved?.Slots ?? [], .. saved?.KeptVolumes ?? []];
+        var volumes = previous.Select(slot => slot.Name).Concat(Settings.Infra.Slots.Select(slot => slot.Name)).Select(DriftGuard.VolumeOf);
         return AreNamesChecked || name is SnapshotBucket or "key" or "github-provider" || volumes.Contains(name);
     }
 

@@ -58,7 +58,7 @@ public sealed record ClusterStatus(
 
     /// <summary>All that ends, with the first at the top. Only <c>Status</c> reads it.</summary>
     [JsonInclude]
-    internal IReadOnlyList<Ending> Endings { get; init; } = [];
+    internal IReadOnlyList<ExpiringItem> Endings { get; init; } = [];
 
     /// <summary>How much a restore from each repository would lose. It is empty when the cluster does not tell.</summary>
     [JsonInclude]

@@ -49,7 +49,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
         if (whyEcsIsUnread is not null) status = status with { Errors = [.. status.Errors, $"the tasks: {whyEcsIsUnread}"] };
 
-        if (!holdsLock) status = await WithWorksAsync(status, cancellation);
+        if (!holdsLock) status = await WithUnfinishedCommandsAsync(status, cancellation);
 
         var isRollUnfinished = status.UnderWay.Any(ProblemList.IsRolling);
         var reader = new SymptomReader(context, cluster, client) { IsWorkUnfinished = isRollUnfinished, WhyEcsIsUnread = whyEcsIsUnread };
@@ -90,7 +90,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>If a node cannot find a master, returns the persistent problem that explains why. Otherwise returns null.</summary>
-    public async Task<DiagnosedProblem?> WhyApartAsync(ClusterUse use, CancellationToken cancellation)
+    public async Task<DiagnosedProblem?> WhyNoMasterAsync(ClusterUse use, CancellationToken cancellation)
     {
         if (await AreAllJoinedAsync(use, cancellation)) return null;
 
@@ -198,7 +198,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     }
 
     /// <summary>Adds the unfinished commands to the status, or adds an error if their record cannot be read.</summary>
-    private Task<ClusterStatus> WithWorksAsync(ClusterStatus status, CancellationToken cancellation)
+    private Task<ClusterStatus> WithUnfinishedCommandsAsync(ClusterStatus status, CancellationToken cancellation)
     {
         return AwsFailures.OrElse(unread => Without(unread.Message), async () =>
         {
@@ -232,24 +232,24 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     private async Task<SmokeObservation> ObserveAsync(
         ElasticsearchClient client, SmokeExpectation expected, CancellationToken cancellation)
     {
-        string? away;
+        string? whyUnreachable;
         try
         {
-            away = await client.WhyAwayAsync(cancellation);
+            whyUnreachable = await client.WhyAwayAsync(cancellation);
 
             // Try again, because one slow response does not mean that the cluster is unavailable.
-            if (away is not null) away = await client.WhyAwayAsync(cancellation);
+            if (whyUnreachable is not null) whyUnreachable = await client.WhyAwayAsync(cancellation);
         }
         catch (ElasticsearchException refusal) when (refusal.Status == HttpStatusCode.Unauthorized)
         {
             if (MostMastersRun(expected) && !await AnyFindsNoMasterAsync(cancellation)) throw;
 
-            away = "there is no elected master, and nodes refuse all logins without a master";
+            whyUnreachable = "there is no elected master, and nodes refuse all logins without a master";
         }
 
-        return away is null
+        return whyUnreachable is null
             ? await SmokeObservation.ReadAsync(client, expected.Tls, context.Clock.Now, cancellation)
-            : await SmokeObservation.WithoutMasterAsync(client, away, context.Clock.Now, cancellation);
+            : await SmokeObservation.WithoutMasterAsync(client, whyUnreachable, context.Clock.Now, cancellation);
     }
 
     private static bool MostMastersRun(SmokeExpectation expected)

@@ -22,13 +22,13 @@ internal static class Diagnosis
     /// <summary>Only the first problem that applies is reported, so causes come before their effects.</summary>
     private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
-        BeingChanged, Expired, PartlyAnswered, MastersDeleted, QuorumLost, EcsIsDown,
+        BeingChanged, Expired, PartialResponse, MastersDeleted, QuorumLost, EcsIsDown,
         SlotLinks.Broken, Stopped, WithoutService, SlotLinks.Missing, OtherClustersData, Failing, Starting, NoMaster, NotJoined,
-        SecurityLost, LostData.UnfinishedMend, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
-        Rotating, FormerCa, Expiring,
+        SecurityLost, LostData.UnfinishedRepair, LostData.ShardsLost, DiskFull, Cramped, Unfinished, NotGreen,
+        Rotating, PreviousCa, Expiring,
     ];
 
-    private static Remedy WaitAndLook => $"wait, then run {Advice.Status}";
+    private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
 
     /// <returns>Null when nothing is wrong.</returns>
     public static DiagnosedProblem? Of(Symptoms seen) =>
@@ -45,24 +45,24 @@ internal static class Diagnosis
         if (!seen.IsBeingChanged) return null;
 
         var why = "another run holds the cluster's lock, which expires if that run has died";
-        return new("being-changed", "a change is under way", why, WaitAndLook, "runner-died");
+        return new("being-changed", "a change is under way", why, WaitAndCheck, "runner-died");
     }
 
     private static DiagnosedProblem? Expired(Symptoms seen)
     {
         const string name = "certificate-expired";
-        if (seen.Expired is var (what, wayOut))
+        if (seen.Expired is var (what, nextStep))
         {
             var why = "clients and nodes reject an expired certificate, and a node gets a new certificate only when it restarts";
-            return new(name, what, why, wayOut, CertificatePage) { IsLasting = true };
+            return new(name, what, why, nextStep, CertificatePage) { IsLasting = true };
         }
 
-        if (!CertificateCheck.SaysExpired(seen.WhyAway)) return null;
+        if (!CertificateCheck.ReportsExpiry(seen.WhyUnreachable)) return null;
 
-        return new(name, "a certificate has expired", seen.WhyAway, Advice.RenewCertificates, CertificatePage) { IsLasting = true };
+        return new(name, "a certificate has expired", seen.WhyUnreachable, Advice.RenewCertificates, CertificatePage) { IsLasting = true };
     }
 
-    private static DiagnosedProblem? PartlyAnswered(Symptoms seen)
+    private static DiagnosedProblem? PartialResponse(Symptoms seen)
     {
         if (seen.Partial is null) return null;
 
@@ -77,12 +77,12 @@ internal static class Diagnosis
         }
 
         var what = "some nodes are in the cluster, but do not respond";
-        return new("partial-answer", what, seen.Partial, WaitAndLook, SlotPage);
+        return new("partial-answer", what, seen.Partial, WaitAndCheck, SlotPage);
     }
 
     private static DiagnosedProblem? MastersDeleted(Symptoms seen)
     {
-        var strangers = Strangers(seen);
+        var strangers = SlotsWithForeignData(seen);
         if (seen.FormedAs is not null || strangers.Count == 0) return null;
 
         var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
@@ -95,7 +95,7 @@ internal static class Diagnosis
         if (seen.FormedAs is null || seen.Uuid is not null) return null;
 
         var masters = seen.Slots.Where(slot => slot.IsMasterEligible).ToList();
-        var lost = masters.FindAll(slot => slot.IsEmpty || IsStranger(slot, seen));
+        var lost = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, seen));
         if (lost.Count * 2 <= masters.Count) return null;
 
         var what = "the quorum is permanently lost";
@@ -139,13 +139,13 @@ internal static class Diagnosis
         if (slots.Count == 0) return null;
 
         var what = $"the cluster is missing {Names(slots)}, and ECS cannot be queried for the reason";
-        Remedy remedy = $"running nodes do not need ECS; check the AWS Health Dashboard, {WaitAndLook}";
+        Remedy remedy = $"running nodes do not need ECS; check the AWS Health Dashboard, {WaitAndCheck}";
         return new("ecs-down", what, seen.WhyEcsIsUnread ?? "", remedy, "slot-lost");
     }
 
     private static DiagnosedProblem? OtherClustersData(Symptoms seen)
     {
-        var slot = Strangers(seen).FirstOrDefault();
+        var slot = SlotsWithForeignData(seen).FirstOrDefault();
         if (seen.Uuid is null || slot is null) return null;
 
         var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}";
@@ -175,7 +175,7 @@ internal static class Diagnosis
         if (slots.Count == 0) return null;
 
         var what = $"{Names(slots)} still starting";
-        return new("starting", what, "a node takes some time to join", WaitAndLook, SlotPage);
+        return new("starting", what, "a node takes some time to join", WaitAndCheck, SlotPage);
     }
 
     private static DiagnosedProblem? NoMaster(Symptoms seen)
@@ -184,7 +184,7 @@ internal static class Diagnosis
 
         Remedy remedy =
             $"check whether the nodes find each other with {Advice.Logs}; if they do, this machine cannot reach them";
-        return new("no-master", "the slots are running, but no master responds", seen.WhyAway, remedy, SlotPage);
+        return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
     }
 
     private static DiagnosedProblem? NotJoined(Symptoms seen)
@@ -226,7 +226,7 @@ internal static class Diagnosis
         }
 
         if (full.TrueForAll(slot => slot.IsGrowing))
-            return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet", WaitAndLook, "disk-full");
+            return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet", WaitAndCheck, "disk-full");
 
         var why = $"too little disk space is left on {Names(full)}";
         var setting = first.SizedBy is null ? "VolumeSize" : $"VolumeSize of the group {first.SizedBy}";
@@ -257,7 +257,7 @@ internal static class Diagnosis
     {
         if (seen.Health == HealthStatus.Green) return null;
         if (seen.Unassigned is [])
-            return new("recovering", "the cluster is not green yet", "shard copies are recovering", WaitAndLook, "red");
+            return new("recovering", "the cluster is not green yet", "shard copies are recovering", WaitAndCheck, "red");
 
         var first = seen.Unassigned[0];
         var what = $"copies of {Listed(first.Shards)} are unassigned";
@@ -280,7 +280,7 @@ internal static class Diagnosis
         var retry = Superuser.Curl("POST", "'/_cluster/reroute?retry_failed&filter_path=acknowledged'").With("--confirm", seen.ClusterName);
         var explain = Advice.To("Curl", "/_cluster/allocation/explain");
         Remedy fix = $"fix the cause of the failures, and retry: {retry}";
-        Remedy wait = $"{WaitAndLook}; if the copies stay unassigned, find the setting or limit that blocks each node: {explain}";
+        Remedy wait = $"{WaitAndCheck}; if the copies stay unassigned, find the setting or limit that blocks each node: {explain}";
         return (shards.Why, shards.IsGivenUp ? fix : wait);
     }
 
@@ -299,11 +299,11 @@ internal static class Diagnosis
         return $"restart the applications, if there are any, then run {Advice.RotateSecrets.With("--clients-restarted")}";
     }
 
-    private static DiagnosedProblem? FormerCa(Symptoms seen)
+    private static DiagnosedProblem? PreviousCa(Symptoms seen)
     {
-        if (seen.WithFormerCa is []) return null;
+        if (seen.WithPreviousCa is []) return null;
 
-        var what = $"a previous CA is still trusted by {Listed(seen.WithFormerCa)}";
+        var what = $"a previous CA is still trusted by {Listed(seen.WithPreviousCa)}";
         var why = "a node reads the CAs only when it starts";
         return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
     }
@@ -316,7 +316,7 @@ internal static class Diagnosis
     }
 
     /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>
-    private static bool IsStranger(SlotSymptoms slot, Symptoms seen)
+    private static bool HasForeignData(SlotSymptoms slot, Symptoms seen)
     {
         var ours = seen.FormedAs ?? seen.Uuid;
         if (ours is null || slot.DataOf is null) return false;
@@ -324,7 +324,7 @@ internal static class Diagnosis
         return slot.State != SlotState.In && slot.DataOf != ours;
     }
 
-    private static List<SlotSymptoms> Strangers(Symptoms seen) => [.. seen.Slots.Where(slot => IsStranger(slot, seen))];
+    private static List<SlotSymptoms> SlotsWithForeignData(Symptoms seen) => [.. seen.Slots.Where(slot => HasForeignData(slot, seen))];
 
     private static List<SlotSymptoms> In(Symptoms seen, SlotState state) =>
         [.. seen.Slots.Where(slot => slot.State == state)];

@@ -6,18 +6,18 @@ namespace Quorum.Status;
 /// <summary>The part of the <see cref="Diagnosis"/> that covers lost shards and how to restore them.</summary>
 internal static class LostData
 {
-    public const string MendIsUnfinished = "restore-unfinished";
+    public const string RepairIsUnfinished = "restore-unfinished";
 
     private const int Shown = 8;
 
-    public static DiagnosedProblem? UnfinishedMend(Symptoms seen)
+    public static DiagnosedProblem? UnfinishedRepair(Symptoms seen)
     {
-        if (seen.Mending is []) return null;
+        if (seen.Repairing is []) return null;
 
-        var what = $"the restore of {Words.List(seen.Mending, Shown)} is not finished";
+        var what = $"the restore of {Words.List(seen.Repairing, Shown)} is not finished";
         var why = "the restore command stopped early; until the restore is finished, documents may be missing and writes may be refused";
         var isLasting = seen.Unassigned.Any(index => index.IsLost);
-        return new(MendIsUnfinished, what, why, RestoreOf(seen.Mending), "red") { IsLasting = isLasting };
+        return new(RepairIsUnfinished, what, why, RestoreOf(seen.Repairing), "red") { IsLasting = isLasting };
     }
 
     public static DiagnosedProblem? ShardsLost(Symptoms seen)
@@ -41,12 +41,12 @@ internal static class LostData
     /// </summary>
     private static Remedy NextStep(List<UnassignedShards> lost)
     {
-        const string lookFirst = "attach the slot's volume if it is only detached; if it is gone";
+        const string checkFirst = "attach the slot's volume if it is only detached; if it is gone";
         var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
-        if (indices.Count > 0) return $"{lookFirst}, see what a restore would lose: {RestoreOf(indices)}";
+        if (indices.Count > 0) return $"{checkFirst}, see what a restore would lose: {RestoreOf(indices)}";
 
         var features = string.Join('+', lost.Select(index => index.Feature).Distinct());
-        return $"{lookFirst}: {Advice.To("RestoreData").With("--restore-features", features)}";
+        return $"{checkFirst}: {Advice.To("RestoreData").With("--restore-features", features)}";
     }
 
     private static Advice RestoreOf(IEnumerable<string> indices) =>

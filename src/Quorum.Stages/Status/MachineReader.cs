@@ -27,7 +27,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         var volumes = await Ec2.SlotVolumesAsync(cluster, cancellation);
         var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId).ToHashSet();
 
-        var machines = await SideBySide.ReadAsync(slots, MachineAsync, cancellation);
+        var machines = await ConcurrentReads.ReadAsync(slots, MachineAsync, cancellation);
         return slots.Select(slot => slot.Name).Zip(machines).ToDictionary();
 
         async Task<SlotMachine> MachineAsync(SlotOutputs slot)
@@ -42,7 +42,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
                 Age = AgeOf(instance.LaunchTime),
                 BootTime = RollPolicies.For(context.Settings).InstanceBudget,
                 IsImpaired = await IsImpairedAsync(instance),
-                Volumes = await SideBySide.ReadAsync(own, VolumeAsync, cancellation),
+                Volumes = await ConcurrentReads.ReadAsync(own, VolumeAsync, cancellation),
                 BootFailure = await BootFailureAsync(instance),
                 IsRegistered = registered.Contains(instance.InstanceId),
             };
@@ -90,21 +90,21 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private Task<bool> IsImpairedAsync(Volume volume) => OptionalAsync("DescribeVolumeStatus", async () =>
     {
-        var answer = await Ec2.DescribeVolumeStatusAsync(new() { VolumeIds = [volume.VolumeId] }, cancellation);
-        return answer.VolumeStatuses?.Exists(each => each.VolumeStatus?.Status?.Value == Impaired) == true;
+        var response = await Ec2.DescribeVolumeStatusAsync(new() { VolumeIds = [volume.VolumeId] }, cancellation);
+        return response.VolumeStatuses?.Exists(each => each.VolumeStatus?.Status?.Value == Impaired) == true;
     });
 
     private Task<bool> IsImpairedAsync(Instance instance) => OptionalAsync("DescribeInstanceStatus", async () =>
     {
-        var answer = await Ec2.DescribeInstanceStatusAsync(new() { InstanceIds = [instance.InstanceId] }, cancellation);
-        var checks = (answer.InstanceStatuses ?? []).SelectMany(each => new[] { each.Status, each.SystemStatus });
+        var response = await Ec2.DescribeInstanceStatusAsync(new() { InstanceIds = [instance.InstanceId] }, cancellation);
+        var checks = (response.InstanceStatuses ?? []).SelectMany(each => new[] { each.Status, each.SystemStatus });
         return checks.Any(check => check?.Status?.Value == Impaired);
     });
 
     private Task<string?> BootFailureAsync(Instance instance) => OptionalAsync("GetConsoleOutput", async () =>
     {
-        var answer = await Ec2.GetConsoleOutputAsync(new() { InstanceId = instance.InstanceId, Latest = true }, cancellation);
-        return BootFailureIn(Encoding.UTF8.GetString(Convert.FromBase64String(answer.Output ?? "")));
+        var response = await Ec2.GetConsoleOutputAsync(new() { InstanceId = instance.InstanceId, Latest = true }, cancellation);
+        return BootFailureIn(Encoding.UTF8.GetString(Convert.FromBase64String(response.Output ?? "")));
     });
 
     private TimeSpan AgeOf(DateTime? since) => since is { } time ? context.Clock.Now - time.ToUniversalTime() : TimeSpan.Zero;

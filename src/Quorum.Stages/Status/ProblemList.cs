@@ -12,7 +12,7 @@ internal static class ProblemList
     private const string Page = "runner-died";
 
     /// <summary>The problems that only waiting can fix.</summary>
-    private static readonly string[] Passing =
+    private static readonly string[] Transient =
         ["starting", "no-instance", "booting", "ecs-down", "recovering", "partial-answer", "disk-growing"];
 
     /// <summary>The problems that are reported regardless of which slots are missing from the cluster.</summary>
@@ -32,16 +32,17 @@ internal static class ProblemList
         if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
-        var first = works.FirstOrDefault(work => problems is [] || Cures(work, problems[0], seen));
+        var first = works.FirstOrDefault(work => problems is [] || Fixes(work, problems[0], seen));
         if (first is null) return [.. problems, .. works.Select(Of)];
 
-        var cured = problems.Select(problem => Cures(first, problem, seen) ? CuredBy(first, problem) : problem);
-        return [Of(first), .. cured, .. works.Where(work => work != first).Select(Of)];
+        var withFixes = problems.Select(problem => Fixes(first, problem, seen) ? FixedBy(first, problem) : problem);
+        return [Of(first), .. withFixes, .. works.Where(work => work != first).Select(Of)];
     }
 
     /// <summary>Returns true if the command starts stopped slots and clears the temporary settings of an interrupted roll.</summary>
-    public static bool IsRolling(WorkRecord work) => AllWorks.CureOf(work)
-        is Cure.StoppedSlots or Cure.StoppedOrNewSlots or Cure.AnySlots or Cure.RotatedSlots or Cure.WipedSlot;
+    public static bool IsRolling(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work)
+        is FixedProblems.StoppedSlots or FixedProblems.StoppedOrNewSlots or FixedProblems.AnySlots or FixedProblems.RotatedSlots
+            or FixedProblems.WipedSlot;
 
     public static DiagnosedProblem Of(WorkRecord work)
     {
@@ -71,7 +72,7 @@ internal static class ProblemList
         };
     }
 
-    private static bool IsRotation(WorkRecord work) => AllWorks.CureOf(work) == Cure.RotatedSlots;
+    private static bool IsRotation(WorkRecord work) => UnfinishedWorkRules.ProblemsFixedBy(work) == FixedProblems.RotatedSlots;
 
     /// <summary>
     /// Reports only the lock and the running command, because other symptoms are expected while a run is changing the cluster.
@@ -84,32 +85,32 @@ internal static class ProblemList
         return [locked with { Why = $"{locked.Why}; the latest unfinished command is {newest}, {newest.Origin}" }];
     }
 
-    private static DiagnosedProblem CuredBy(WorkRecord work, DiagnosedProblem problem) =>
+    private static DiagnosedProblem FixedBy(WorkRecord work, DiagnosedProblem problem) =>
         new(problem.Name, problem.What, problem.Why, work.Finish, Page);
 
-    private static bool Cures(WorkRecord work, DiagnosedProblem problem, Symptoms seen)
+    private static bool Fixes(WorkRecord work, DiagnosedProblem problem, Symptoms seen)
     {
         var name = problem.Name;
-        var cure = AllWorks.CureOf(work);
-        if (cure == Cure.Everything) return true;
+        var fix = UnfinishedWorkRules.ProblemsFixedBy(work);
+        if (fix == FixedProblems.Everything) return true;
         if (name is "rotating" or "former-ca" or "certificate" or "unfinished") return false;
-        if (cure == Cure.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
-        if (cure == Cure.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
-        if (cure == Cure.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
+        if (fix == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
+        if (fix == FixedProblems.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
+        if (fix == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
             return problem.What.StartsWith($"{work.ValueOf("--slot-to-wipe")} ", StringComparison.Ordinal);
 
-        if (!IsRolling(work) || problem.IsLasting || Passing.Contains(name)) return false;
+        if (!IsRolling(work) || problem.IsLasting || Transient.Contains(name)) return false;
 
         // Finishing a roll fixes unassigned copies only if the interrupted roll is what blocks their allocation.
         if (name == "unassigned") return seen.Unfinished.Count > 0;
 
-        return cure switch
+        return fix switch
         {
-            Cure.AnySlots => true,
-            Cure.StoppedSlots => name == "stopped",
+            FixedProblems.AnySlots => true,
+            FixedProblems.StoppedSlots => name == "stopped",
 
             // A rotation and a wipe query the cluster before they start a slot, so they need a cluster that responds.
-            Cure.RotatedSlots or Cure.WipedSlot => name == "stopped" && seen.Uuid is not null,
+            FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && seen.Uuid is not null,
             _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
         };
     }
@@ -122,12 +123,12 @@ internal static class ProblemList
         if (problem == "unassigned" || restore.ValueOf("--restore-features") is not null) return false;
         if (restore.ValueOf("--restore-prefix") is not null) return true;
 
-        var asked = restore.ValueOf("--restore-indices")?.Split('+');
-        var damaged = seen.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(seen.Mending);
-        return asked is not null && !asked.Intersect(damaged).Any();
+        var requested = restore.ValueOf("--restore-indices")?.Split('+');
+        var damaged = seen.Unassigned.Where(index => index.IsLost).Select(index => index.Index).Concat(seen.Repairing);
+        return requested is not null && !requested.Intersect(damaged).Any();
     }
 
     private static bool IsAboutLostData(string problem) =>
         problem is "shards-lost" or "login-refused" or "unassigned"
-            or Diagnosis.SecurityIsLost or LostData.MendIsUnfinished;
+            or Diagnosis.SecurityIsLost or LostData.RepairIsUnfinished;
 }

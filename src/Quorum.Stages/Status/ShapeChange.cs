@@ -22,7 +22,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
 
     private const string Unread = "The cluster's state could not be read";
-    private const string Rights = "ecs:Describe*, ecs:List*, ssm:GetParameter";
+    private const string Permissions = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
 
     /// <summary>
@@ -47,7 +47,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     /// </returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
         CancellationToken cancellation) =>
-        AwsFailures.Explain(Unread, Rights, () => ReadPlanAsync(cancellation));
+        AwsFailures.Explain(Unread, Permissions, () => ReadPlanAsync(cancellation));
 
     /// <summary>Stops a command that needs stable slots and roles while a reshaping is unfinished.</summary>
     /// <exception cref="StageException">Some slots still have to be removed or change their roles.</exception>
@@ -55,7 +55,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     {
         var goal = cluster.PresentGoal;
         var ecs = await AwsFailures.Explain(
-            Unread, Rights, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
+            Unread, Permissions, async () => await cluster.Site.Ecs.ReadAsync(goal, cancellation));
         var changing = RoleChanges.Pending(goal, ecs)
             .AsEnumerable()
             .Select(slot => (goal.Slots[slot].Name, ecs.Slots[slot].Roles));

@@ -15,7 +15,7 @@ internal static class SlotLinks
     private const string NoInstance = "no-instance", Page = "slot-lost", ZonePage = "zone-lost";
     private const int Shown = 8, TypesAdvised = 3;
 
-    private static Remedy WaitAndLook => $"wait, then run {Advice.Status}";
+    private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
 
     /// <summary>
     /// Finds a running instance that will not recover without intervention. Slots whose node is still in the cluster are reported last.
@@ -53,7 +53,7 @@ internal static class SlotLinks
         if (booting.Count == 0) return null;
 
         var why = "a new instance takes a few minutes to attach its volume and register with ECS";
-        return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndLook, Page);
+        return new("booting", $"the instance of {Names(booting)} is still starting", why, WaitAndCheck, Page);
     }
 
     private static DiagnosedProblem NotLaunched(List<SlotSymptoms> slots, Symptoms seen)
@@ -64,12 +64,12 @@ internal static class SlotLinks
         var why = string.Join(
             "; ", reasons.DefaultIfEmpty("the instance or its zone was lost; Auto Scaling launches a new instance as soon as it can"));
         var refused = slots.Find(slot => slot.Machine?.Missing is { IsRefused: true });
-        if (refused is null) return new(NoInstance, what, why, WaitAndLook, ZonePage);
+        if (refused is null) return new(NoInstance, what, why, WaitAndCheck, ZonePage);
 
         var cause = refused.Machine!.Missing!;
         var remedy = cause switch
         {
-            { WayOut: { } cure } => $"{cure}; then run {Advice.Deploy}",
+            { WayOut: { } fix } => $"{fix}; then run {Advice.Deploy}",
             { LacksGroup: true } => $"to recreate the Auto Scaling group, run {Advice.ProvisionInfra}",
             { LacksTargetGroup: true } =>
                 $"detach the deleted target group: if Quorum created it, run {Advice.ProvisionInfra}; otherwise use the AWS console",
@@ -84,7 +84,7 @@ internal static class SlotLinks
         var present = seen.Infra?.FallbackInstanceTypes ?? [];
         var others = InstanceTypes.Like(slot.InstanceType).Take(TypesAdvised).ToList();
         if (others.Count == 0 || seen.Infra?.FallbacksOf(slot.InstanceType) is [_, ..])
-            return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndLook}";
+            return $"Auto Scaling keeps trying; if AWS expects the zone to recover, {WaitAndCheck}";
 
         var option = $"\"fallbackInstanceTypes\": {OptionText.List(present.Union(others))}";
         return $"to allow other instance types, set {option} in InfraOptions in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
@@ -93,8 +93,8 @@ internal static class SlotLinks
     /// <returns>No advice if any slot of the zone is still in the cluster.</returns>
     private static Remedy OtherZone(SlotSymptoms slot, Symptoms seen)
     {
-        var isWholeZone = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
-        if (!isWholeZone || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
+        var isZoneDown = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
+        if (!isZoneDown || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
         if (!infra.Zones.Contains(slot.Zone)) return $"to move the cluster to the declared zones, run {Advice.Deploy}";
 
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
@@ -149,7 +149,7 @@ internal static class SlotLinks
         {
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
                 $"correct bootCommands in {seen.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
-            _ when why.Contains("Route 53", StringComparison.Ordinal) => $"the instance retries until Route 53 responds: {WaitAndLook}",
+            _ when why.Contains("Route 53", StringComparison.Ordinal) => $"the instance retries until Route 53 responds: {WaitAndCheck}",
             _ => (Remedy)Refresh(slots),
         };
         return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);

@@ -108,13 +108,13 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         });
     }
 
-    private static async Task<ClusterStatus> WithEndingsAsync(
+    private static async Task<ClusterStatus> WithExpiriesAsync(
         ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         // In a red cluster the security index may be unavailable, and a query for API keys would then hang.
-        var reader = new EndingsReader(cluster) { AsksCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
-        var endings = await reader.ReadAsync(cancellation);
-        return status with { Endings = endings.All, Errors = [.. status.Errors, .. endings.Unread] };
+        var reader = new ExpiryReader(cluster) { QueriesCluster = status.Health is HealthStatus.Green or HealthStatus.Yellow };
+        var expiries = await reader.ReadAsync(cancellation);
+        return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.Unread] };
     }
 
     private static async Task<ClusterStatus> WithMoveAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
@@ -164,8 +164,8 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             try
             {
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
-                status = status with { Deployed = run.Results.Of<Standing>()?.Text };
-                status = await WithEndingsAsync(status, cluster, run.Cancellation);
+                status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
+                status = await WithExpiriesAsync(status, cluster, run.Cancellation);
                 status = await WithMoveAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
                 return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);

@@ -65,19 +65,19 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
             WhyEcsIsUnread = WhyEcsIsUnread,
             FormedAs = await site.Store.ReadBootstrappedAsync(cancellation),
             Uuid = uuid,
-            WhyAway = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
+            WhyUnreachable = seen.Nodes.Error ?? seen.Coordination.Error ?? "",
             Health = seen.Health.Value?.Status ?? HealthStatus.Unavailable,
             Members = seen.Health.Value?.NumberOfNodes,
             Partial = whyPartial,
             Unfinished = unfinished,
             Cramped = ecs.Unread is null ? await CrampedAsync(seen, record, cancellation) : null,
             Unassigned = await UnassignedAsync(seen.Shards.Value ?? [], cancellation),
-            Mending = await MendingAsync(uuid, seen, cancellation),
+            Repairing = await RepairingAsync(uuid, seen, cancellation),
             ReadOnly = slots.Any(slot => slot.IsFull) ? await ReadOnlyAsync(cancellation) : [],
             Expiring = expiring,
             Expired = expected.Tls && ecs.Unread is null ? await ExpiredAsync(ecs, cancellation) : null,
             Rotation = expected.Tls ? (await site.Store.ReadTlsAsync(cancellation))?.Step : null,
-            WithFormerCa = await WithFormerCaAsync(seen, cancellation),
+            WithPreviousCa = await WithPreviousCaAsync(seen, cancellation),
         };
     }
 
@@ -97,14 +97,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     private async Task<(string What, Remedy WayOut)?> ExpiredAsync(EcsSnapshot ecs, CancellationToken cancellation)
     {
         var lives = await cluster.Certificates.ReadAsync(cancellation, ecs);
-        return lives?.Expired is { } what ? (what, CertificateEndings.WayOut(lives)) : null;
+        return lives?.Expired is { } what ? (what, CertificateExpiries.NextStep(lives)) : null;
     }
 
     /// <summary>
     /// Finds an index whose settings block allocation. This runs only if every slot is in the cluster, and either copies are unassigned or
     /// a roll is unfinished.
     /// </summary>
-    private async Task<CrampedIndex?> CrampedAsync(
+    private async Task<ConstrainedIndex?> CrampedAsync(
         SmokeObservation seen, RollRecord? record, CancellationToken cancellation)
     {
         var goal = cluster.PresentGoal;
@@ -273,14 +273,14 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     /// <summary>
     /// Returns the indices whose repair by a restore is unfinished. The list is empty if the role cannot read the record.
     /// </summary>
-    private async Task<string[]> MendingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
+    private async Task<string[]> RepairingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
     {
         if (uuid is null || seen.Shards.Value is not { } shards) return [];
 
-        var store = new MendStore(context.Aws.Ssm, cluster.Infra.ParameterPath, uuid);
+        var store = new RepairStore(context.Aws.Ssm, cluster.Infra.ParameterPath, uuid);
         var record = await AwsFailures.OrElse(
             _ => store.Record, () => store.ReadAsync(name => shards.Any(copy => copy.Index == name), cancellation));
-        return [.. record.Open.Select(mend => mend.Index)];
+        return [.. record.Open.Select(repair => repair.Index)];
     }
 
     /// <summary>
@@ -307,13 +307,13 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         return pairs.ToLookup(pair => pair.Index, pair => pair.FeatureName);
     }
 
-    private async Task<string[]> WithFormerCaAsync(SmokeObservation seen, CancellationToken cancellation)
+    private async Task<string[]> WithPreviousCaAsync(SmokeObservation seen, CancellationToken cancellation)
     {
         var login = await cluster.LoginAsync(ClusterUse.Smoke, cancellation);
         if (login is null) return [];
 
-        var former = new FormerCas(login.CaPem);
-        var addresses = seen.Trusted.Where(node => node.Value.Any(former.Include)).Select(node => node.Key);
+        var previous = new ReplacedCas(login.CaPem);
+        var addresses = seen.Trusted.Where(node => node.Value.Any(previous.Include)).Select(node => node.Key);
         var names = addresses.Select(address => seen.Roots[address].Value?.Name ?? address);
         return [.. names.Order(StringComparer.Ordinal)];
     }

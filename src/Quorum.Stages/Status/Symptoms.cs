@@ -23,7 +23,7 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public string? Uuid { get; init; }
 
     /// <summary>Why no master was found.</summary>
-    public string WhyAway { get; init; } = "";
+    public string WhyUnreachable { get; init; } = "";
 
     public HealthStatus Health { get; init; }
 
@@ -46,10 +46,10 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public IReadOnlyList<UnassignedShards> Unassigned { get; init; } = [];
 
     /// <summary>An index whose settings prevent shard copies from being allocated, or a roll from continuing.</summary>
-    public CrampedIndex? Cramped { get; init; }
+    public ConstrainedIndex? Cramped { get; init; }
 
     /// <summary>The indices that a restore has started but not finished repairing.</summary>
-    public IReadOnlyList<string> Mending { get; init; } = [];
+    public IReadOnlyList<string> Repairing { get; init; } = [];
 
     /// <summary>Indices that a full disk has blocked.</summary>
     public IReadOnlyList<string> ReadOnly { get; init; } = [];
@@ -64,7 +64,7 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public RotationStep? Rotation { get; init; }
 
     /// <summary>The nodes that trust a CA that has been replaced.</summary>
-    public IReadOnlyList<string> WithFormerCa { get; init; } = [];
+    public IReadOnlyList<string> WithPreviousCa { get; init; } = [];
 }
 
 /// <param name="IsLost">No node of the cluster has a copy.</param>

@@ -30,7 +30,7 @@ internal sealed partial class CallerWorkflows
     /// <summary>The template version that the team's workflows were created from. If null, no template changes are merged.</summary>
     public TemplateLock? CameFrom { get; init; }
 
-    public string WhereGitHubLooks => WorkflowsOf(_top);
+    public string RootWorkflowsFolder => WorkflowsOf(_top);
 
     public bool AreMisplaced => Misplaced.Any();
 
@@ -118,11 +118,11 @@ internal sealed partial class CallerWorkflows
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
         var calls = Calls(file, text);
-        var to = Path.Combine(WhereGitHubLooks, $"{Prefix}{Path.GetFileName(file)}");
+        var to = Path.Combine(RootWorkflowsFolder, $"{Prefix}{Path.GetFileName(file)}");
         if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
         {
             Warnings.Add(
-                $"GitHub does not run {file}, and {WhereGitHubLooks} already has a similar workflow. Delete or move the unused file.");
+                $"GitHub does not run {file}, and {RootWorkflowsFolder} already has a similar workflow. Delete or move the unused file.");
             return null;
         }
 

@@ -23,10 +23,13 @@ internal static class BackupCheck
     /// <returns>A message for each file that was written.</returns>
     public static IEnumerable<string> WritePolicies(InfraConfig config, ArtifactStore artifacts)
     {
-        if (BackupRights.Of(config) is not { } rights) return [];
+        if (BackupPermissions.Of(config) is not { } permissions) return [];
 
         (string File, string? Policy, string Of)[] policies =
-            [(BucketPolicyFile, rights.BucketPolicy, config.Snapshots.Bucket!.Name), (KeyPolicyFile, rights.KeyPolicy, config.BackupKey)];
+        [
+            (BucketPolicyFile, permissions.BucketPolicy, config.Snapshots.Bucket!.Name),
+            (KeyPolicyFile, permissions.KeyPolicy, config.BackupKey),
+        ];
         var lines = new List<string>();
         foreach (var (file, policy, of) in policies.Where(each => each.Policy is not null))
         {

@@ -79,7 +79,8 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             async () => await aws.Sts.GetCallerIdentityAsync(new GetCallerIdentityRequest(), cancellation));
 
         // The check of the account would blame the credentials.
-        if (identity.Error?.Contains(CaBundle.Words, StringComparison.Ordinal) == true) throw new HttpRequestException(identity.Error);
+        if (identity.Error?.Contains(CaBundle.UntrustedPhrase, StringComparison.Ordinal) == true)
+            throw new HttpRequestException(identity.Error);
 
         return new()
         {

@@ -25,15 +25,15 @@ internal static class WideLogins
             return outcome.Warn(warning);
         }
 
-        foreach (var account in wide) outcome = outcome.Warn(WhatItMay(account.Name));
-        return outcome.Advising(Remedy.Join(wide.Select(WayToNarrow)));
+        foreach (var account in wide) outcome = outcome.Warn(WarningFor(account.Name));
+        return outcome.Advising(Remedy.Join(wide.Select(AdviceToNarrow)));
     }
 
-    private static string WhatItMay(string name) =>
+    private static string WarningFor(string name) =>
         $"{name} has the wide permissions of an earlier release. With a rollover, clone, split or shrink, it can take "
         + "another application's index name, and then read or block that application's writes";
 
-    private static Remedy WayToNarrow(Account account)
+    private static Remedy AdviceToNarrow(Account account)
     {
         var condition = $"if {account.Name} does not need rollover, clone, split or shrink";
         if (account.Declared)

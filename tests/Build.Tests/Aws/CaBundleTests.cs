@@ -15,9 +15,9 @@ public sealed class CaBundleTests
     [Trait(Tier.Name, Tier.Ci)]
     [InlineData("ProvisionInfra", "222222222222")]
     [InlineData("PinBaseImage", "current digest")]
-    public async Task Command_BehindAProxyWithItsOwnCa_NamesTheVariableAndThenGetsItsAnswer(string target, string answered)
+    public async Task Command_BehindAProxyWithItsOwnCa_NamesTheVariableAndConnectsOnceItIsSet(string target, string answered)
     {
-        using var proxy = new InspectingProxy(_ca.Issue([Host]), AnswerForSts);
+        using var proxy = new InspectingProxy(_ca.Issue([Host]), StsResponse);
         await using var copy = new RepositoryCopy();
         copy.Configure(("ElasticsearchVersion", "8.19.26"), ("BaseImage", $"{Host}/es:8.19.26"));
         copy.Write("ca.pem", new TeamCa().Root + _ca.Root);
@@ -87,7 +87,7 @@ public sealed class CaBundleTests
         Assert.Equal([$"{nameof(SdkHttp)}.cs"], withOwnHandler.Select(Path.GetFileName));
     }
 
-    private static string AnswerForSts(string request)
+    private static string StsResponse(string request)
     {
         var action = Regex.Match(request, @"(?<=Action=)\w+").Value;
         return $"""

@@ -40,10 +40,10 @@ internal sealed class InspectingProxy : IDisposable
 
     private async Task AcceptAsync()
     {
-        while (true) _ = AnswerAsync(await _listener.AcceptTcpClientAsync());
+        while (true) _ = RespondAsync(await _listener.AcceptTcpClientAsync());
     }
 
-    private async Task AnswerAsync(TcpClient client)
+    private async Task RespondAsync(TcpClient client)
     {
         await using var tls = new SslStream(client.GetStream());
         try

@@ -14,7 +14,7 @@ namespace Build.Tests.Aws;
 public sealed class LoginTests : IAsyncDisposable
 {
     private const string Session = "company", Key = "ASIAOFTHESSOROLE", Account = "222222222222", Renewed = "renewed-token";
-    private const string EndedKey = "ASIATHATHASENDED";
+    private const string ExpiredKey = "ASIATHATHASENDED";
 
     private const string Sso = $"""
         sso_session = {Session}
@@ -29,7 +29,7 @@ public sealed class LoginTests : IAsyncDisposable
     private readonly ConcurrentQueue<string> _calls = new();
     private readonly LoopbackServer _aws;
 
-    public LoginTests() => _aws = new(AnswerAsync);
+    public LoginTests() => _aws = new(RespondAsync);
 
     /// <summary>The token from <c>aws sso login</c> is valid for one hour, so a typical run must renew it first.</summary>
     [Fact]
@@ -48,7 +48,7 @@ public sealed class LoginTests : IAsyncDisposable
     [Theory]
     [InlineData("login_session = arn:aws:iam::222222222222:user/ada", "AWSSDK.Signin")]
     [InlineData(Sso, "Session token not found or invalid")]
-    public async Task Command_WithALoginThatTheSdkCannotUse_SaysWhyAndHowToExportTheCredentials(string profile, string why)
+    public async Task Command_WithALoginThatTheSdkCannotUse_ExplainsWhyAndHowToExportTheCredentials(string profile, string why)
     {
         LogIn("revoked-token", DateTime.UtcNow.AddHours(1));
 
@@ -59,11 +59,11 @@ public sealed class LoginTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Command_InAJobWhoseCredentialsHaveEnded_AdvisesTheJobAndNoLogin()
+    public async Task Command_InAJobWithExpiredCredentials_AdvisesARerunInsteadOfALogin()
     {
         var job = new Dictionary<string, string?> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = _copy.At("summary") };
 
-        var run = await RunAsync($"aws_access_key_id = {EndedKey}\naws_secret_access_key = secret\naws_session_token = session", job);
+        var run = await RunAsync($"aws_access_key_id = {ExpiredKey}\naws_secret_access_key = secret\naws_session_token = session", job);
 
         var summary = await File.ReadAllTextAsync(_copy.At("summary"));
         Assert.Contains("run the job again", summary, StringComparison.Ordinal);
@@ -106,11 +106,11 @@ public sealed class LoginTests : IAsyncDisposable
         return _copy.RunWithAsync(environment, ["Snapshot", "--profile", "staging"]);
     }
 
-    private Task AnswerAsync(HttpListenerContext context)
+    private Task RespondAsync(HttpListenerContext context)
     {
         var (path, headers) = (context.Request.Url!.AbsolutePath, context.Request.Headers);
         _calls.Enqueue(path);
-        if ($"{headers["Authorization"]}".Contains($"Credential={EndedKey}/", StringComparison.Ordinal))
+        if ($"{headers["Authorization"]}".Contains($"Credential={ExpiredKey}/", StringComparison.Ordinal))
         {
             context.Response.StatusCode = (int)HttpStatusCode.Forbidden;
             var refusal = "<ErrorResponse><Error><Code>ExpiredToken</Code><Message>The token is expired</Message></Error></ErrorResponse>";

@@ -14,18 +14,18 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
 
     private AwsAccount _account = null!;
     private PlayedRepository _repository = null!;
-    private PlayedRunner _desk = null!;
+    private PlayedRunner _workstation = null!;
 
     /// <summary>Deploys staging as an administrator, and sets up its GitHub environment.</summary>
     public async ValueTask InitializeAsync()
     {
         _account = await AwsAccount.StartAsync();
         _repository = await PlayedRepository.CreateAsync(_account);
-        _desk = await _repository.DeskAsync();
-        _desk.Configure(Profile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
-        _desk.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging\"");
+        _workstation = await _repository.DeskAsync();
+        _workstation.Configure(Profile, $"\"DeployAccount\": \"{AwsAccount.Id}\", \"DeployRegion\": \"{AwsAccount.Region}\"");
+        _workstation.Configure(Profile, $"\"InfraOptions\": \"{AwsAccount.InfraOptions}{AwsAccount.Quick};gitHubEnvironment=staging\"");
         await PushAsync($"""sed -i 's/"digest": null/"digest": "sha256:{new string('a', 64)}"/' images/elasticsearch/base.lock.json""");
-        await AtTheDeskAsync("./build.sh Deploy --profile staging");
+        await OnWorkstationAsync("./build.sh Deploy --profile staging");
 
         _repository.Set("staging", "AWS_REGION", AwsAccount.Region);
         _repository.Set("staging", "AWS_ACCOUNT_ID", AwsAccount.Id);
@@ -34,7 +34,7 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
-        _desk?.Dispose();
+        _workstation?.Dispose();
         _repository?.Dispose();
         if (_account is not null) await _account.DisposeAsync();
     }
@@ -64,7 +64,7 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
     [Fact]
     public async Task OlderCommit_ThatWouldRemoveSomething_IsRefusedUntilItsSummarysCommandIsRun()
     {
-        var older = (await AtTheDeskAsync("git rev-parse HEAD")).Trim();
+        var older = (await OnWorkstationAsync("git rev-parse HEAD")).Trim();
         await PushAsync("mkdir -p cluster/index-templates\necho 'index_patterns: [events-*]' >cluster/index-templates/events.yml");
         await DeployAsync("success");
 
@@ -93,18 +93,18 @@ public sealed partial class PipelineHistoryTests : IAsyncLifetime
         return job;
     }
 
-    private Task<string> PushAsync(string edit) => AtTheDeskAsync($"""
+    private Task<string> PushAsync(string edit) => OnWorkstationAsync($"""
         {edit}
         git add -A -- ':!build.sh'
         git -c user.name=t -c user.email=t@example.org commit -qm change
         git push -q origin main
         """);
 
-    private async Task<string> AtTheDeskAsync(string command)
+    private async Task<string> OnWorkstationAsync(string command)
     {
         var variables = _account.Administrator.Where(variable => variable.Value is not null)
             .Select(variable => KeyValuePair.Create(variable.Key, (JsonNode?)variable.Value));
-        var (outcome, _, said) = await _desk.RunAsync(command, new(variables));
+        var (outcome, _, said) = await _workstation.RunAsync(command, new(variables));
         Assert.True(outcome == "success", $"{command}\n{said}");
         return said;
     }

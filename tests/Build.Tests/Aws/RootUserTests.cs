@@ -18,7 +18,7 @@ public sealed class RootUserTests
     [InlineData("ProvisionInfra")]
     public async Task Command_AsTheRootUser_IsRefusedAfterItsFirstCall(string target)
     {
-        await using var aws = new LoopbackServer(AnswerAsync);
+        await using var aws = new LoopbackServer(RespondAsync);
         await using var copy = new RepositoryCopy();
         copy.Write(
             ".nuke/parameters.staging.json",
@@ -39,7 +39,7 @@ public sealed class RootUserTests
         Assert.Contains("Action=GetCallerIdentity", Assert.Single(_requests), StringComparison.Ordinal);
     }
 
-    private async Task AnswerAsync(HttpListenerContext context)
+    private async Task RespondAsync(HttpListenerContext context)
     {
         using var reader = new StreamReader(context.Request.InputStream);
         var request = await reader.ReadToEndAsync();

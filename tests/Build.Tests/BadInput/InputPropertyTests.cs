@@ -54,7 +54,7 @@ public sealed class InputPropertyTests
     }
 
     [Fact]
-    public void Read_AnyWords_RunWhatTheyAskForOrAreRefusedByName()
+    public void Read_AnyArguments_RunTheRequestedTargetsOrAreRefusedByName()
     {
         var taken = 0;
         Assert.All(Draw(Word.Array[1, 5]), words =>

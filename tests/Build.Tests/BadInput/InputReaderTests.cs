@@ -13,7 +13,7 @@ public sealed class InputReaderTests
     [Theory]
     [InlineData("true True 1 yes YES on", true)]
     [InlineData("false False 0 no off", false)]
-    public void Switch_InAnySpellingAndSource_MeansWhatItSays(string spellings, bool on)
+    public void Switch_InAnySpellingAndSource_IsParsedCorrectly(string spellings, bool on)
     {
         var switches = Given.Build.Parameters.Where(each => each.Kind == ParameterKind.Switch).Select(each => each.Name).ToList();
         Assert.Superset(new HashSet<string> { "DryRun", "Forget", "EcsAlone", "WriteProbe", "Plan" }, switches.ToHashSet());
@@ -47,7 +47,7 @@ public sealed class InputReaderTests
     [InlineData("", "TARGET=Status", "Status")]
     [InlineData("Plan", "TARGET=Destroy", "Plan")]
     [InlineData("", "TARGET=x86_64-linux-gnu|HOST=desk|SKIP=flake8,mypy|ROOT=/nowhere|VERBOSITY=3|PLAN=pro|JSON={}|PARTITION=aws", "")]
-    public void Targets_WhereverTheyStand_AreTheOnesThatRun(string line, string variables, string targets)
+    public void Targets_InAnyPosition_AreRecognized(string line, string variables, string targets)
     {
         var input = Given.Read(line, variables);
         Assert.Empty(input.Problems);
@@ -165,7 +165,7 @@ public sealed class InputReaderTests
     }
 
     [Fact]
-    public void Problems_OfAllSources_AreToldAtOnce() => Assert.Equal(
+    public void Problems_OfAllSources_AreReportedTogether() => Assert.Equal(
         ["Argument", "DryRun", "ZoneCount"],
         GivenSettings.AllProblems(Given.Read("Deploi", "DRY_RUN=2", """{ "ZoneCount": 2 }""")).Select(problem => problem.Parameter));
 

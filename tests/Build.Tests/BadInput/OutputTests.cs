@@ -90,7 +90,7 @@ public sealed class OutputTests(Ward ward)
     }
 
     [Fact]
-    public async Task Run_ThatMayNotOpenItsLock_SaysWhatToDo()
+    public async Task Run_ThatMayNotOpenItsLock_PrintsTheNextStep()
     {
         await using var copy = new RepositoryCopy();
         // Use a folder as the lock file, because even root cannot open a folder as a file.

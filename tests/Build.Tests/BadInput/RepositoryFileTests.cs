@@ -26,7 +26,7 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("""{ "images": { "es:1": null } }""", "es:1 needs a digest (sha256:")]
     [InlineData("{ \"images\": {},\n\"images\": {} }", "line 2 has")]
     [InlineData("{\n<<<<<<< HEAD", "line 2 has")]
-    public void BaseLock_Damaged_SaysWhatIsWrong(string text, string said)
+    public void BaseLock_Damaged_ReportsTheProblem(string text, string said)
     {
         _root.Write("images/elasticsearch/base.lock.json", text);
         Assert.Contains($"base.lock.json cannot be used: {said}", Assert.Throws<StageException>(() => BaseLock.Read(_root.Path)).Message);
@@ -70,7 +70,7 @@ public sealed class RepositoryFileTests : IDisposable
     [InlineData("[]", "[null]", "an entry is null")]
     [InlineData("[]", "null", "line 3 has")]
     [InlineData("\"8.19\"", "\"8.019\"", "8.019.0 is not a version")]
-    public void KnownVersions_Damaged_SayWhatIsWrong(string right, string wrong, string said)
+    public void KnownVersions_Damaged_ReportTheProblem(string right, string wrong, string said)
     {
         _root.Write(KnownVersionsFile.Name, OwnList.Replace(right, wrong));
         Assert.Contains($"known-versions.json cannot be used: {said}", Assert.Throws<StageException>(() => Settings()).Message);

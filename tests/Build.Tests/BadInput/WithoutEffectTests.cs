@@ -48,7 +48,7 @@ public sealed class WithoutEffectTests
     }
 
     [Fact]
-    public void Value_WhereverItStands_IsToldExactlyWhenItChangesNoSlot()
+    public void Value_FromAnySource_IsReportedExactlyWhenItChangesNoSlot()
     {
         var verdicts = new HashSet<(string, bool)>();
         foreach (var groups in Layouts())
@@ -61,7 +61,7 @@ public sealed class WithoutEffectTests
 
                 foreach (var (place, input) in Places(groups, name, values[0]))
                 {
-                    var told = Told(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
+                    var told = ReportedProblems(input).Where(problem => problem.Value.Split('=')[^1] == values[0]);
                     var isTold = told.Any(problem => problem.Place!.Name.Contains(place, StringComparison.Ordinal));
                     Assert.True(isTold != hasEffect, $"{name} in {place} with {groups}: reported as having no effect: {isTold}");
                 }
@@ -72,26 +72,26 @@ public sealed class WithoutEffectTests
     }
 
     [Fact]
-    public void Value_OfTheCommonFile_IsToldUntilTheProfileTakesItBack()
+    public void Value_OfTheCommonFile_IsReportedUntilTheProfileUnsetsIt()
     {
         const string groups = """ "NodeGroups": { "data": { "VolumeSize": 50 } } """;
 
-        var told = Assert.Single(Told(Given.Read("", "", $"{{ {groups} }}")));
+        var told = Assert.Single(ReportedProblems(Given.Read("", "", $"{{ {groups} }}")));
 
         Assert.Equal(".nuke/parameters.json", told.Place!.Name);
         Assert.EndsWith($"write \"VolumeSize\": null in {Given.FileName}", told.Right);
-        Assert.Empty(Told(Given.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
+        Assert.Empty(ReportedProblems(Given.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
     }
 
     [Fact]
     public void Value_ThatAGroupTakes_CannotBeLeftOut() => Assert.Contains(
         "must be set",
-        Assert.Single(Told(Given.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
+        Assert.Single(ReportedProblems(Given.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
 
     [Fact]
-    public void DedicatedMasters_BesideGroups_IsTold() => Assert.Equal(
+    public void DedicatedMasters_WithNodeGroups_IsReported() => Assert.Equal(
         "dedicatedMasters=true",
-        Assert.Single(Told(InFile("""{ "data": {}, "master": {} }""", "dedicatedMasters", "true"))).Value);
+        Assert.Single(ReportedProblems(InFile("""{ "data": {}, "master": {} }""", "dedicatedMasters", "true"))).Value);
 
     [Theory]
     [InlineData("master")]
@@ -145,7 +145,7 @@ public sealed class WithoutEffectTests
         return Given.Read("", "", file.ToJsonString());
     }
 
-    private static List<InputProblem> Told(BuildInput input)
+    private static List<InputProblem> ReportedProblems(BuildInput input)
     {
         try
         {

@@ -31,7 +31,7 @@ public sealed class FormatCheckTests
     }
 
     [Fact]
-    public async Task TestFormat_InACloneWithoutTheFirstRelease_SaysHowToGetIt()
+    public async Task TestFormat_InACloneWithoutTheFirstRelease_ExplainsHowToFetchIt()
     {
         await using var copy = new RepositoryCopy();
         await GitAsync(copy, "init");

@@ -10,7 +10,7 @@ public sealed class FirstDayTests
 
     [Theory]
     [MemberData(nameof(Desks))]
-    public async Task FirstDay_AtADesk_IsDone(string desk)
+    public async Task FirstDay_OnAWorkstation_Succeeds(string desk)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "a simulated workstation needs a Linux network namespace");
         var probe = await AtAsync(desk, "true");

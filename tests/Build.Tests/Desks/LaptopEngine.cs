@@ -57,7 +57,7 @@ internal sealed class LaptopEngine : IDisposable
         using var reader = new StreamReader(stream);
         var target = (await reader.ReadLineAsync())!.Split(' ')[1];
 
-        var (status, body) = Page is not null ? (200, Page) : Answer(new Uri($"http://engine{target}"));
+        var (status, body) = Page is not null ? (200, Page) : Respond(new Uri($"http://engine{target}"));
         var head = $"HTTP/1.1 {status} X\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: {body.Length}\r\n\r\n";
         await stream.WriteAsync(Encoding.ASCII.GetBytes(head + body));
 
@@ -65,7 +65,7 @@ internal sealed class LaptopEngine : IDisposable
         await stream.CopyToAsync(Stream.Null);
     }
 
-    private (int Status, string Body) Answer(Uri request)
+    private (int Status, string Body) Respond(Uri request)
     {
         var query = HttpUtility.ParseQueryString(request.Query);
         return Uri.UnescapeDataString(request.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries) switch

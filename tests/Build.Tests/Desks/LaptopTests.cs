@@ -60,7 +60,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [InlineData(500, """{"message":"dial tcp:\n no such host"}""", "dial tcp: no such host")]
     [InlineData(200, """{"errorDetail":{"message":"no space left on device"}}""", "no space left on device")]
     [InlineData(200, """{"status":"Pulling fs layer","id":"a"}""", "the Docker engine reported no error, but does not have the image")]
-    public async Task LocalUp_WhenThePullFails_SaysWhyAndItsCommandsLeadToRealNodes(int status, string body, string why)
+    public async Task LocalUp_WhenThePullFails_ReportsWhyAndItsAdviceLeadsToRealNodes(int status, string body, string why)
     {
         _engine = new() { Refusal = _ => (status, body) };
 
@@ -115,7 +115,7 @@ public sealed class LaptopTests : IAsyncLifetime
     [InlineData("quorum.test/elasticsearch:8.17.2", Official, "so Quorum pulls only from registries on this machine")]
     [InlineData("another", $"quorum.test/elasticsearch:{Version}", "test images are not published in any registry")]
     [InlineData("another", $"127.0.0.1:1/own:{Version}", $"pulled 127.0.0.1:1/own:{Version}")]
-    public async Task LocalUp_AsTestsRunIt_AsksNoRegistryButOneOnLoopback(string present, string baseImage, string expected)
+    public async Task LocalUp_AsTestsRunIt_ContactsOnlyLoopbackRegistries(string present, string baseImage, string expected)
     {
         _engine = new() { Images = { present } };
 

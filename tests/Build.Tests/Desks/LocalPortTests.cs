@@ -18,20 +18,20 @@ public sealed class LocalPortTests
         using var other = new TcpListener(IPAddress.Loopback, copy.Port);
         other.Start();
 
-        Assert.Contains($"(port {copy.Port} was in use)", await WellAsync(copy, "LocalUp"), StringComparison.Ordinal);
+        Assert.Contains($"(port {copy.Port} was in use)", await SucceedAsync(copy, "LocalUp"), StringComparison.Ordinal);
         var port = PortOf(copy);
         Assert.InRange(port, copy.Port + 1, copy.Port + 19);
-        Assert.Contains("stopped the embedded AWS;", await WellAsync(copy, "LocalDown"), StringComparison.Ordinal);
-        Assert.Contains("was not running", await WellAsync(copy, "LocalDown"), StringComparison.Ordinal);
+        Assert.Contains("stopped the embedded AWS;", await SucceedAsync(copy, "LocalDown"), StringComparison.Ordinal);
+        Assert.Contains("was not running", await SucceedAsync(copy, "LocalDown"), StringComparison.Ordinal);
         Assert.False(other.Pending(), "The other program got a connection.");
 
         other.Stop();
-        await WellAsync(copy, "LocalUp", "--profile", "local");
+        await SucceedAsync(copy, "LocalUp", "--profile", "local");
         Assert.Equal(port, PortOf(copy));
     }
 
     [Fact]
-    public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_GivesWayToTheNextFreeOne()
+    public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_IsReplacedByTheNextFreePort()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
         var chosen = lab.Settings.LocalPort;
@@ -69,26 +69,26 @@ public sealed class LocalPortTests
 
     /// <summary>The embedded AWS detaches itself from the terminal, because macOS has no <c>setsid</c> program.</summary>
     [Fact]
-    public async Task EmbeddedAws_AfterCtrlCAndAClosedTerminal_GoesOnInASessionOfItsOwn()
+    public async Task EmbeddedAws_AfterCtrlCAndAClosedTerminal_KeepsRunningInItsOwnSession()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && ProcessRun.CanInterrupt, "the session is read from /proc, and Ctrl+C must arrive");
         await using var copy = new RepositoryCopy();
         copy.Configure(("LocalPort", $"{copy.Port}"), ("LocalRuntime", "simulated"));
-        await WellAsync(copy, "LocalUp");
+        await SucceedAsync(copy, "LocalUp");
         var pid = copy.CloudPid!.Value;
 
         await ProcessRun.InterruptAsync(pid);
         using var hangUp = Process.Start("kill", ["-HUP", $"{pid}"]);
         await hangUp.WaitForExitAsync();
 
-        Assert.Contains("running on", await WellAsync(copy, "LocalUp"), StringComparison.Ordinal);
+        Assert.Contains("running on", await SucceedAsync(copy, "LocalUp"), StringComparison.Ordinal);
         // In /proc/PID/stat, the process name is followed by the state, the parent, the process group and the session.
         Assert.Equal($"{pid}", File.ReadAllText($"/proc/{pid}/stat").Split(") ")[^1].Split(' ')[3]);
     }
 
     private static int PortOf(RepositoryCopy copy) => int.Parse(File.ReadAllLines(Path.Combine(copy.LocalFolder, "pid"))[1], null);
 
-    private static async Task<string> WellAsync(RepositoryCopy copy, params string[] arguments)
+    private static async Task<string> SucceedAsync(RepositoryCopy copy, params string[] arguments)
     {
         var run = await copy.RunWithAsync(null, arguments);
         Assert.True(run.ExitCode == 0, run.All);

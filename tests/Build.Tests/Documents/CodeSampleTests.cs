@@ -21,7 +21,7 @@ public sealed partial class CodeSampleTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public async Task SingleStages_AsTheWholeBuild_RollsACluster()
+    public async Task SingleStages_AsTheCompleteBuild_RollsACluster()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
         var build = new CompiledBuild(lab.Copy);

@@ -29,7 +29,7 @@ public sealed class FormatPageTests
         ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),
         ["roll/stack"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StackRecord)),
         ["roll/restore"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RestoreRecord)),
-        ["roll/mend"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(MendRecord)),
+        ["roll/mend"] = JsonSerializerOptions.Default.GetTypeInfo(typeof(RepairRecord)),
     };
 
     public static TheoryData<string> Sections => [.. Found(new Page(Records).Text, "(?m)^## (roll/.*)$").Union(JsonRecords.Keys)];

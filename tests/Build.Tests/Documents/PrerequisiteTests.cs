@@ -24,7 +24,7 @@ public sealed class PrerequisiteTests
     }
 
     [Fact]
-    public void Page_ThatNamesTheRightToStartASession_NamesTheRightToItsChannel()
+    public void Page_ThatListsTheStartSessionPermission_AlsoListsOpenDataChannel()
     {
         var pages = Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs"), "*.md", SearchOption.AllDirectories)
             .Where(page => File.ReadAllText(page).Contains("`ssm:StartSession`", StringComparison.Ordinal))

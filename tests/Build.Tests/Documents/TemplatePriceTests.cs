@@ -18,7 +18,7 @@ public sealed class TemplatePriceTests
     [Theory]
     [InlineData("staging", 3, "m6i.large", 0.096, 100, 1)]
     [InlineData("prod", 6, "m7g.xlarge", 0.1632, 500, 3)]
-    public async Task Profile_OfTheTemplate_CostsWhatAwsPublishesAndTheReadmeSays(
+    public async Task Cost_OfATemplateProfile_MatchesAwsPricesAndTheReadme(
         string profile, int slots, string type, decimal hourly, int volume, int gateways)
     {
         var graph = await GraphAsync(profile);

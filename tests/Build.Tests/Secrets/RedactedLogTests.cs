@@ -31,7 +31,7 @@ public sealed class RedactedLogTests
     }
 
     [Fact]
-    public void Error_ThatTheSummaryTells_IsLeftOutAlsoInsideAnother()
+    public void Error_ThatTheSummaryReports_IsNotLoggedEvenWhenWrapped()
     {
         var told = new IOException("told");
         RedactedLog.LeaveOut(told);

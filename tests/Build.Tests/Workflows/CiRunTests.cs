@@ -40,7 +40,7 @@ public sealed class CiRunTests
     [Theory]
     [InlineData("ci.yml")]
     [InlineData("long-tests.yml", "scheduled")]
-    public async Task Tier_AtADeskAndOnGitHub_IsPlayedByTheSameCommands(string workflow, params string[] arguments)
+    public async Task Tier_OnAWorkstationAndOnGitHub_RunsTheSameCommands(string workflow, params string[] arguments)
     {
         var run = await RunAsync(Passes, Starts, arguments);
 

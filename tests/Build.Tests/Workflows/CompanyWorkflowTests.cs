@@ -10,7 +10,7 @@ public sealed class CompanyWorkflowTests
 {
     private const string Secret = "DOCKER_AUTH_CONFIG", Passed = "${{ secrets.DOCKER_AUTH_CONFIG }}";
 
-    private static readonly string[] AskTheRegistry = ["Deploy", "PinBaseImage", "NextPatch"];
+    private static readonly string[] RegistryTargets = ["Deploy", "PinBaseImage", "NextPatch"];
 
     [Theory]
     [Trait(Tier.Name, Tier.Ci)]
@@ -18,7 +18,8 @@ public sealed class CompanyWorkflowTests
     [InlineData("ours", null, null, "ours", "ours")]
     [InlineData("ours", "our-arm", null, "ours", "our-arm")]
     [InlineData("ours", "our-arm", "edited", "ours", "edited")]
-    public async Task EveryJob_RunsWhereTheVariablesSay(string? runner, string? arm, string? edited, string usual, string production)
+    public async Task EveryJob_UsesTheRunnerThatTheVariablesSpecify(
+        string? runner, string? arm, string? edited, string usual, string production)
     {
         var syntax = await (await TestContext.Current.GetFixture<SharedCheckout>())!.Syntax;
         var calls = Calls().ToList();
@@ -43,10 +44,10 @@ public sealed class CompanyWorkflowTests
     }
 
     [Fact]
-    public void MirrorsLogin_ReachesTheStepsThatAskTheRegistryAndNoOthers()
+    public void MirrorLogin_ReachesOnlyTheStepsThatQueryTheRegistry()
     {
         var steps = Calls().SelectMany(call => call.Job.Steps.Select(step => (call.Caller, Step: step))).ToLookup(
-            each => WorkflowFile.TargetsOf(each.Step["run"].Text ?? "").Intersect(AskTheRegistry).Any());
+            each => WorkflowFile.TargetsOf(each.Step["run"].Text ?? "").Intersect(RegistryTargets).Any());
 
         Assert.NotEmpty(steps[true]);
         Assert.All(steps[true], each => Assert.Equal(Passed, each.Caller.Body["secrets"][Secret].Text));

@@ -12,7 +12,7 @@ public sealed class OwnNamesTests
     private const string FirstPackages = "3a2204c";
 
     [Fact]
-    public async Task Targets_SinceTheFirstPackages_StandInNoInterface()
+    public async Task Targets_SinceTheFirstPackages_AreNotDeclaredInInterfaces()
     {
         var interfaces = typeof(QuorumBuild).Assembly.GetExportedTypes().Where(type => type.IsInterface);
         var inInterfaces = interfaces.SelectMany(type => BuildMembers.ShapeOf(type).Targets);

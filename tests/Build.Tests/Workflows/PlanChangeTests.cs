@@ -30,7 +30,7 @@ public sealed class PlanChangeTests : IDisposable
     public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
         string before, string after, string baseAccount, string account)
     {
-        var run = await PlayAsync(before, after);
+        var run = await RunAsync(before, after);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal([$"0 {Plan} in {baseAccount}", $"1 {Compare} in {account} for the summary"], Calls);
@@ -38,9 +38,9 @@ public sealed class PlanChangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Change_ThatMendsATypo_IsComparedWithTheLastCommitWithoutIt()
+    public async Task Change_ThatFixesATypo_IsComparedWithTheLastCommitWithoutIt()
     {
-        var run = await PlayAsync(Named, Typo, Typo, Named);
+        var run = await RunAsync(Named, Typo, Typo, Named);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal(["2", "1", "0", "3"], Calls.Select(call => call[..1]));
@@ -49,7 +49,7 @@ public sealed class PlanChangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await PlayAsync(Named, Typo, Typo)).ExitCode);
+    public async Task Change_ThatKeepsATypo_Fails() => Assert.NotEqual(0, (await RunAsync(Named, Typo, Typo)).ExitCode);
 
     [Theory]
     [InlineData(null)]
@@ -57,7 +57,7 @@ public sealed class PlanChangeTests : IDisposable
     [InlineData(Typo)]
     public async Task Change_ThatFirstDescribesTheCluster_IsComparedWithNothing(string? before)
     {
-        var run = await PlayAsync(before, Named);
+        var run = await RunAsync(before, Named);
 
         Assert.True(run.ExitCode == 0, run.All);
         Assert.Equal($"1 {Plan} in {Ours} for the summary", Calls[^1]);
@@ -66,7 +66,7 @@ public sealed class PlanChangeTests : IDisposable
 
     /// <param name="profiles">The profile of each commit, or null for a commit without a cluster. The last commit is the proposed
     /// change.</param>
-    private async Task<ProcessResult> PlayAsync(params string?[] profiles)
+    private async Task<ProcessResult> RunAsync(params string?[] profiles)
     {
         var work = _folder.At("work");
         await ScriptTests.GitAsync(_folder.Path, "init", "-q", "-b", "main", "work");

@@ -107,7 +107,7 @@ internal sealed partial class PlayedRunner(
     private async Task<string> CheckOutAsync(JsonObject with)
     {
         Directory.CreateDirectory(_folder.At("home"));
-        if (await PlayedCheckout.RunAsync(outside, Workspace, with) is { Length: > 0 } problem) return problem;
+        if (await SimulatedCheckout.RunAsync(outside, Workspace, with) is { Length: > 0 } problem) return problem;
         if (File.Exists(_folder.At("workspace/build.sh"))) _folder.Write("workspace/build.sh", BuildScript);
         // What build.sh compiles is compiled already.
         if (account is not null)

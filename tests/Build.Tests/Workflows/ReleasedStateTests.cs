@@ -34,7 +34,7 @@ public sealed class ReleasedStateTests
 
     [Theory]
     [MemberData(nameof(Releases))]
-    public async Task Deploy_OnTheStateOfARelease_EndsGreenWithEveryDocument(string release)
+    public async Task Deploy_OnTheStateOfARelease_FinishesGreenWithEveryDocument(string release)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
@@ -81,7 +81,7 @@ public sealed class ReleasedStateTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
-    public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_EndsWithOnlyTheNewCaOnEveryNode()
+    public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_FinishesWithOnlyTheNewCaOnEveryNode()
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
         var build = await OpenAsync(lab, "5d55f744", "mid-rotation.tgz");
@@ -108,7 +108,7 @@ public sealed class ReleasedStateTests
         // Append a comment to the Dockerfile to change the image, as a newer Quorum entry point would.
         await File.AppendAllTextAsync(lab.At("images/elasticsearch/Dockerfile"), "# Ask the search team first.\n");
         await build.RunAsync("LocalUp");
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         var revisions = Lab.Revisions(await lab.TasksAsync());
         Assert.All(await lab.InstancesAsync("running"), instance => Assert.Equal("spot", instance.InstanceLifecycle?.Value));
 

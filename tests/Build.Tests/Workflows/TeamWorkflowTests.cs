@@ -24,11 +24,11 @@ public sealed class TeamWorkflowTests : IDisposable
         using var team = await PushAsync();
         team.Secrets["PULUMI_ACCESS_TOKEN"] = "secret";
 
-        Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await PlayAsync(team, $"{prefix}deploy.yml", "search"));
+        Assert.Equal(["Deploy --profile staging", "Deploy --profile prod"], await RunAsync(team, $"{prefix}deploy.yml", "search"));
         Assert.Equal(2, team.Calls.Count(call => call.EndsWith("token=secret", StringComparison.Ordinal)));
         Assert.Contains(team.Calls, call => call.StartsWith($"gh run list --workflow {prefix}deploy.yml ", StringComparison.Ordinal));
 
-        Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await PlayAsync(team, $"{prefix}nightly.yml", "search"));
+        Assert.Equal(["Smoke --profile prod", "RestoreDrill --profile staging"], await RunAsync(team, $"{prefix}nightly.yml", "search"));
         Assert.All(team.Calls[..2], call => Assert.EndsWith("token=secret", call, StringComparison.Ordinal));
 
         team.MakeDeployDue("prod");
@@ -37,7 +37,7 @@ public sealed class TeamWorkflowTests : IDisposable
                 "PinBaseImage", "NextPatch", "PinAmi --profile staging", "PinAmi --profile prod",
                 "Smoke --profile staging --write-probe false", "Smoke --profile prod --write-probe false",
             ],
-            await PlayAsync(team, $"{prefix}refresh.yml", "search"));
+            await RunAsync(team, $"{prefix}refresh.yml", "search"));
         Assert.Equal($"gh workflow run {prefix}deploy.yml --ref main", team.Calls[^1]);
         var branches = await team.BranchesAsync();
         Assert.Contains($"refresh/packages\n\n{folder}build/packages.lock.json\n{folder}infra/packages.lock.json\n", branches);
@@ -45,9 +45,9 @@ public sealed class TeamWorkflowTests : IDisposable
         Assert.DoesNotContain("refresh/elasticsearch", branches, StringComparison.Ordinal);
 
         team.EventName = "pull_request";
-        team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{PlayedCheckout.Own}}" } } }""");
+        team.Event["pull_request"] = JsonNode.Parse($$"""{ "head": { "repo": { "full_name": "{{SimulatedCheckout.Own}}" } } }""");
         Assert.Contains(
-            $"Plan --profile prod --since base/{folder}artifacts/plan.json", await PlayAsync(team, $"{prefix}plan.yml", "search"));
+            $"Plan --profile prod --since base/{folder}artifacts/plan.json", await RunAsync(team, $"{prefix}plan.yml", "search"));
         Assert.EndsWith("role/plan account=123456789012 token=secret", team.Calls[^1], StringComparison.Ordinal);
     }
 
@@ -83,7 +83,7 @@ public sealed class TeamWorkflowTests : IDisposable
         _folder.Write($"search/{file}", "");
         using var caller = await PushCallerAsync("");
 
-        Assert.Equal(["Deploy --profile prod"], await PlayAsync(caller, "ship.yml", "quorum"));
+        Assert.Equal(["Deploy --profile prod"], await RunAsync(caller, "ship.yml", "quorum"));
     }
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class TeamWorkflowTests : IDisposable
     }
 
     /// <returns>The build commands that the workflow ran.</returns>
-    private static async Task<IEnumerable<string>> PlayAsync(PlayedRepository repository, string workflow, string cluster)
+    private static async Task<IEnumerable<string>> RunAsync(PlayedRepository repository, string workflow, string cluster)
     {
         var jobs = await repository.PlayAsync(workflow);
         Assert.All(jobs, job => job.AssertEndedWell());

@@ -30,7 +30,7 @@ public sealed class UpdateTests : IDisposable
     }
 
     [Fact]
-    public void Update_OfUntouchedFiles_WritesTodaysAndIsNoLongerAskedFor()
+    public void Update_OfUntouchedFiles_WritesTheCurrentFilesAndClearsTheReminder()
     {
         Assert.Contains("Run ./build.sh Update", Reminder());
 
@@ -65,7 +65,7 @@ public sealed class UpdateTests : IDisposable
     }
 
     [Fact]
-    public void Update_WhereBothChangedALine_LeavesTheFileAndSaysSoUntilItIsResolved()
+    public void Update_WithAConflict_LeavesTheFileAndWarnsUntilItIsResolved()
     {
         var edited = Read("build.sh").Replace("No feed has this version of Quorum.", "Ask the platform team.");
         Write("build.sh", edited);
@@ -80,7 +80,7 @@ public sealed class UpdateTests : IDisposable
     [Theory]
     [InlineData("our/fork", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa")]
     [InlineData(Makers, "v1")]
-    public void Update_OfWorkflowsThatCallAForkOrATag_KeepsThemAndSaysSo(string repository, string commit)
+    public void Update_OfWorkflowsThatCallAForkOrATag_KeepsThemAndWarns(string repository, string commit)
     {
         var edited = Read(Deploy).Replace(Makers, repository).Replace(OldCommit, commit);
         Write(Deploy, edited);

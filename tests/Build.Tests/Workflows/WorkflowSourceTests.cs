@@ -28,7 +28,7 @@ public sealed class WorkflowSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task Source_NotPushed_SaysSo()
+    public async Task Source_NotPushed_Warns()
     {
         await CloneAsync("https://github.com/octo/quorum");
 

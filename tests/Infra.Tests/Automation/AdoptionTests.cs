@@ -100,7 +100,7 @@ public sealed class AdoptionTests
     }
 
     [Fact]
-    public async Task Balancer_ThatAwsDoesNotShow_CountsAsNeverMadeOnlyWhenAwsSaysSo()
+    public async Task Balancer_ThatAwsDoesNotShow_CountsAsNeverCreatedOnlyOnNotFound()
     {
         var state = Killed(Balancer, "'name':'books'");
 
@@ -155,7 +155,7 @@ public sealed class AdoptionTests
     }
 
     [Fact]
-    public async Task Key_WhileKmsThrottles_DoesNotCountAsNeverMade() => Assert.Contains(
+    public async Task Key_WhileKmsThrottles_DoesNotCountAsNeverCreated() => Assert.Contains(
         "could not be looked up in AWS",
         await RefusalAsync(Killed(AwsTypes.Key, KeyInputs), "{'Keys':[{'KeyId':'own'}]}", "{'__type':'ThrottlingException'}"));
 

@@ -44,7 +44,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     [InlineData("up", 8, "update the stack prod: es-b1-group: creating .* LimitExceeded: The account has reached its number of groups")]
     [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
     [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
-    public async Task Command_RefusedByAws_EndsWithTheResourceAndTheReason(string command, int answer, string said)
+    public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string said)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
         pulumi.Answer(command, $"seq 300; {pulumi.Replay(answer)}");
@@ -68,7 +68,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Fact]
-    public async Task Run_AfterAKilledUpdate_MakesTheRepairThatWorked()
+    public async Task Run_AfterAKilledUpdate_ReproducesTheRecordedRepair()
     {
         pulumi.State = Recorded.Text(1, "state");
         pulumi.Answer("refresh", $"[[ -e $here/cancelled ]] || {{ {pulumi.Replay(2)} }}");
@@ -195,7 +195,8 @@ public sealed class RecordedAnswerTests : PulumiTest
         var other = new Volume { VolumeId = "vol-2", Tags = own.Tags, Attachments = [new() { Device = "/dev/sdf", State = "attached" }] };
         var ec2 = Scripted.Client<IAmazonEC2>(_ => new DescribeVolumesResponse { Volumes = [other, own] });
 
-        var error = await Assert.ThrowsAsync<StageException>(() => new SecondVolumes(ec2, Settings, default).CheckAsync(StateOf(9).Graph));
+        var error =
+            await Assert.ThrowsAsync<StageException>(() => new DuplicateVolumes(ec2, Settings, default).CheckAsync(StateOf(9).Graph));
 
         Assert.Contains($"if es-a1 runs on vol-2, take an EBS snapshot of {own.VolumeId}", error.WayOut);
     }
@@ -206,7 +207,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         var inputs = JsonElement.Parse("""{"name":"a","value":{"4dabf18193072939515e22adb298388d":"1b47","plaintext":"hunter2"}}""");
         var note = new RepairNote([StateOf(9).Graph.Named("logs")! with { Inputs = inputs }], [], []);
 
-        var mended = PulumiExport.Mend(JsonElement.Parse(pulumi.State), new() { Note = note }, DateTimeOffset.UnixEpoch);
+        var mended = PulumiExport.Repair(JsonElement.Parse(pulumi.State), new() { Note = note }, DateTimeOffset.UnixEpoch);
 
         Assert.Equal("""{"name":"a"}""", $"{PulumiExport.Read(JsonElement.Parse(mended)).PendingCreates.Single().Inputs}");
     }
@@ -324,7 +325,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Fact]
-    public async Task Type_OfAnyGraph_SaysHowItIsFoundAgain()
+    public async Task Type_OfAnyGraph_HasAFinder()
     {
         var graphs = await Task.WhenAll(Configs.Tiered.GraphAsync(), (Configs.Given with { Kibana = true }).GraphAsync());
         var types = graphs.SelectMany(graph => graph.Resources).Where(resource => resource.Custom).Select(resource => resource.Type);

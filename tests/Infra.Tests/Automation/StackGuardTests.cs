@@ -34,7 +34,7 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("kept volumes", "services")]
     [InlineData("missing", "volumes")]
     [InlineData("second", "services")]
-    public async Task Open_ClusterExistsWithoutTheStack_SaysToCorrectTheBackend(string stack, string inEcs)
+    public async Task Open_ClusterExistsWithoutTheStack_AdvisesCorrectingTheBackend(string stack, string inEcs)
     {
         Answer(stack);
         var said = await RefusalAsync(With(inEcs), Settings);

@@ -56,7 +56,7 @@ public sealed class StackOwnershipTests
     {
         var (run, held) = Locks[name];
 
-        Assert.Equal(isLeftOver, run.HasLeft(held, holdsClusterLock: true));
+        Assert.Equal(isLeftOver, run.HasAbandoned(held, holdsClusterLock: true));
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class StackOwnershipTests
     [Theory]
     [InlineData("arn:aws:s3:::books-snapshots", "111111111111", "eu-west-1")]
     [InlineData("arn:aws:sns:eu-north-1:333333333333:alarms", "333333333333", "eu-north-1")]
-    public void Owner_OfAStackWithATeamsOwnResources_IsToldByWhatHasTheClustersTag(string arn, string account, string region)
+    public void Owner_OfAStackWithATeamsOwnResources_IsReadFromResourcesWithTheClusterTag(string arn, string account, string region)
     {
         var export = JsonElement.Parse($$"""
             { "deployment": { "resources": [

@@ -9,7 +9,7 @@ namespace Infra.Tests.Automation;
 public sealed class TeardownTests : PulumiTest
 {
     [Fact]
-    public async Task Name_ThatTheStackLacks_IsASlipUnlessAnEarlierRunMayHaveDeletedIt()
+    public async Task Name_ThatTheStackLacks_IsRefusedUnlessAnEarlierRunMayHaveDeletedIt()
     {
         pulumi.State = Recorded.Text(17, "state");
         using var stack = await ClusterStack.OpenAsync(new(SystemClock.Instance, null, Clients), Settings, false, Progress, default);
@@ -30,7 +30,7 @@ public sealed class TeardownTests : PulumiTest
     }
 
     [Fact]
-    public async Task Bucket_LeftOpen_IsClosedAndHoldsTheClustersNameUntilItGoes()
+    public async Task Bucket_LeftOpen_IsMadePrivateAndReservesTheClusterNameUntilDeleted()
     {
         pulumi.State = Recorded.Text(19, "state");
         var asked = new List<string>();

@@ -21,7 +21,7 @@ public sealed class CompanyGraphTests
     public static TheoryData<string> Releases => [.. Directory.GetDirectories(Released).Select(folder => Path.GetFileName(folder))];
 
     [Fact]
-    public async Task Tags_AddedToACluster_ChangeNothingButTagsAndTheRightToTag()
+    public async Task Tags_AddedToACluster_ChangeOnlyTagsAndThePermissionToTag()
     {
         var (before, after) = (await Configs.Full.GraphAsync(), await Configs.Full.WithExample(Tags).GraphAsync());
 

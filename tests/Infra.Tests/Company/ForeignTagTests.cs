@@ -8,7 +8,7 @@ namespace Infra.Tests.Company;
 public sealed class ForeignTagTests : PulumiTest
 {
     [Fact]
-    public async Task Tag_ThatAFailedUpdateHasToldTheProviderToIgnore_StaysIgnored()
+    public async Task Tag_IgnoredDuringAFailedUpdate_StaysIgnored()
     {
         const string ignored = """{"keys":["Backup"],"keyPrefixes":["robot:"]}""";
         var input = $"\"ignoreTags\":{JsonSerializer.Serialize(ignored)}";

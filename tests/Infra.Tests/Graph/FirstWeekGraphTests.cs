@@ -33,7 +33,7 @@ public sealed class FirstWeekGraphTests
     [InlineData("+")]
     [InlineData(" ")]
     [InlineData(", ")]
-    public void Addresses_WithPlusSigns_StayWhole(string separator)
+    public void Addresses_WithPlusSigns_AreNotSplit(string separator)
     {
         string[] addresses = ["ops+search@example.org", "a+b+c@example.org", "ann@example.org"];
 

@@ -14,7 +14,7 @@ public sealed class SharedNetworkTests
         Assert.Equal([Configs.Full.VpcCidr], Admitted(await Configs.Full.GraphAsync()));
 
     [Fact]
-    public async Task Endpoints_InAGivenVpc_AdmitAllItsBlocksAndAreMadeOnlyWhereItHasNone()
+    public async Task Endpoints_InAnExistingVpc_AdmitAllItsBlocksAndAreCreatedOnlyIfMissing()
     {
         var graph = await new LookedUpAccount(Configs.Given, Answer).GraphAsync();
 

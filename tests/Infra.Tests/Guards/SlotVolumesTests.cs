@@ -65,7 +65,7 @@ public sealed class SlotVolumesTests
         var volumes = new SlotVolumes(
             () => Scripted.Client<IAmazonEC2>(Answer),
             Configs.Local("unused").WithInfraOptions(options),
-            isWholeWithout: (slots, _) => Task.FromResult(slots.Count < 2));
+            isCompleteWithout: (slots, _) => Task.FromResult(slots.Count < 2));
         return volumes.SuccessorsAsync(new([], 0, false, []) { Creates = [Wanted("es-a1"), Wanted("es-a2")] }, default);
     }
 

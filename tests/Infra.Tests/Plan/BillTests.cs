@@ -68,7 +68,7 @@ public sealed class BillTests
     }
 
     [Fact]
-    public async Task Bill_WithAnUnknownPrice_SaysAtLeastAndNamesTheItem()
+    public async Task Bill_WithAnUnknownPrice_PrintsAtLeastAndNamesTheItem()
     {
         var (before, after) = (await Configs.Small.GraphAsync(), await Graviton.GraphAsync());
 

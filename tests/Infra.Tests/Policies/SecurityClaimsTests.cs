@@ -38,7 +38,7 @@ public sealed class SecurityClaimsTests
     [MemberData(nameof(Claims))]
     public async Task Call_InTheDocument_IsAnsweredAsItSays(string role, string action, string resourceAndContext, string answer)
     {
-        var words = ShortArn.Whole(resourceAndContext, action).Replace("REGION", Config.Region).Replace("ACCOUNT", Config.AccountId)
+        var words = ShortArn.Expand(resourceAndContext, action).Replace("REGION", Config.Region).Replace("ACCOUNT", Config.AccountId)
             .Replace("CLUSTER", Config.ClusterName).Split(' ');
         var context = words.Skip(1).ToDictionary(word => word[..word.LastIndexOf('=')], word => word[(word.LastIndexOf('=') + 1)..]);
         Assert.Equal(answer, (await RolePolicies.Full).Allows(role, action, words[0], context) ? "allowed" : "refused");

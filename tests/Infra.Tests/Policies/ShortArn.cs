@@ -11,7 +11,7 @@ internal static class ShortArn
         return rest == "*" ? arn : rest;
     }
 
-    public static string Whole(string written, string action) =>
+    public static string Expand(string written, string action) =>
         written == "*" || written.StartsWith("arn:", StringComparison.Ordinal) ? written : Beginning(action) + written;
 
     private static string Beginning(string action) => action.Split(':')[0] switch

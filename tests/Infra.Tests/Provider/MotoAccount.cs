@@ -8,7 +8,7 @@ using Quorum.Infra;
 
 namespace Infra.Tests.Provider;
 
-internal sealed record NeededRight(string Action, string Resource, Dictionary<string, string> Context);
+internal sealed record NeededPermission(string Action, string Resource, Dictionary<string, string> Context);
 
 /// <summary>
 /// A mock AWS account in moto. OpenTofu applies Quorum's resource graph to it with Terraform's AWS provider. Pulumi's provider wraps the
@@ -97,7 +97,7 @@ internal sealed class MotoAccount : IDisposable
     }
 
     /// <summary>Returns the permissions that the recorded AWS calls required, and clears the recording.</summary>
-    public List<NeededRight> TakeRights() => Take<NeededRight>("rights.jsonl");
+    public List<NeededPermission> TakePermissions() => Take<NeededPermission>("rights.jsonl");
 
     /// <summary>Returns the recorded request fields, and clears the recording.</summary>
     public List<SentField> TakeFields() => Take<SentField>("fields.jsonl");

@@ -35,15 +35,15 @@ public sealed class ZoneProviderTests
         Assert.All(await account.PlanAsync(await KeptAsync(declared, drained, new())), step => Assert.Fail($"{step}"));
 
         var final = await KeptAsync(declared with { FallbackInstanceTypes = [] }, drained, new() { Allow = ["es-c1-data"] });
-        await DeleteFormerZoneAsync(account, final);
+        await DeletePreviousZoneAsync(account, final);
 
         Assert.All(await account.PlanAsync(final), step => Assert.Fail($"{step}"));
         string[] mayDiffer = [@"^missing: [\w-]+-(c|d1)\b", @"^left over: [\w-]+-(d|d1)\b", "/version = "];
         Assert.All(account.Contents.DifferencesFrom(expected, mayDiffer), difference => Assert.Fail(difference));
     }
 
-    /// <summary>Repeats the steps of <see cref="FormerSubnets"/>. The test cannot call that class, because it needs Pulumi.</summary>
-    private static async Task DeleteFormerZoneAsync(MotoAccount account, InfraConfig final)
+    /// <summary>Repeats the steps of <see cref="PreviousSubnets"/>. The test cannot call that class, because it needs Pulumi.</summary>
+    private static async Task DeletePreviousZoneAsync(MotoAccount account, InfraConfig final)
     {
         var subnet = $"{account.Applied("private-c")["id"]}";
         var preview = await account.PlanAsync(Keeping(final.Kept with { BalancerSubnets = [subnet] }), refresh: false);

@@ -35,7 +35,7 @@ public sealed class DataLossTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Cluster_WithVolumesNamedByUrn_EndsWithThoseOfItsMasters(bool ofMasters)
+    public async Task Cluster_WithVolumesNamedByUrn_IsLostOnlyWithItsMastersVolumes(bool ofMasters)
     {
         var graph = await Configs.Full.GraphAsync();
         var slots = Configs.Full.Slots.Where(slot => slot.MasterEligible == ofMasters);
@@ -86,7 +86,7 @@ public sealed class DataLossTests
         var graph = await Configs.Small.GraphAsync();
         var settings = Configs.Local("root") with { Provision = new() { AsDeployRole = true } };
 
-        Teardown.RequireRights(settings, graph, new([], [], [graph.Named("vpc")!.Urn]));
-        Assert.Throws<StageException>(() => Teardown.RequireRights(settings, graph, DestroyPlan.Of(graph, [])));
+        Teardown.RequirePermissions(settings, graph, new([], [], [graph.Named("vpc")!.Urn]));
+        Assert.Throws<StageException>(() => Teardown.RequirePermissions(settings, graph, DestroyPlan.Of(graph, [])));
     }
 }

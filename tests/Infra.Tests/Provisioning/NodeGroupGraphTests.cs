@@ -15,7 +15,7 @@ namespace Infra.Tests.Provisioning;
 public sealed class NodeGroupGraphTests
 {
     [Fact]
-    public async Task Graph_OfGroups_HasTheirVolumesTargetsAndRights()
+    public async Task Graph_OfGroups_HasTheirVolumesTargetsAndPermissions()
     {
         var graph = await Configs.Tiered.GraphAsync();
         var (hot, roles) = (Named(graph, "es-hot-c2-data"), new RolePolicies(graph));
@@ -101,7 +101,7 @@ public sealed class NodeGroupGraphTests
     }
 
     [Fact]
-    public async Task FormerMastersAndTargets_UntilSettled_StaySeedHostsAndBehindTheBalancer()
+    public async Task PreviousMastersAndTargets_UntilSettled_StaySeedHostsAndBehindTheBalancer()
     {
         var declared = Configs.Small with
         {

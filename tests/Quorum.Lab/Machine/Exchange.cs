@@ -38,7 +38,7 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
         cancellation.ThrowIfCancellationRequested();
         if (exchange._isAborted) throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
-        return AsAnswered(request, answer, written.ToArray());
+        return ToResponse(request, answer, written.ToArray());
     }
 
     private static HttpRequestFeature AsReceived(HttpRequestMessage request, byte[] body)
@@ -63,7 +63,7 @@ internal sealed class Exchange : IHttpRequestLifetimeFeature
         return received;
     }
 
-    private static HttpResponseMessage AsAnswered(HttpRequestMessage request, HttpResponseFeature answer, byte[] body)
+    private static HttpResponseMessage ToResponse(HttpRequestMessage request, HttpResponseFeature answer, byte[] body)
     {
         var response = new HttpResponseMessage((HttpStatusCode)answer.StatusCode)
         {

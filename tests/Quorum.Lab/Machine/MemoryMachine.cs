@@ -70,7 +70,7 @@ internal sealed class MemoryMachine : LocalMachine
 
     public override bool IsFree(int port) => _hosts.Values.All(host => host.World.Port != port);
 
-    public override bool HasEnded(int pid) => !_hosts.Values.Any(host => host.Ended.IsCompleted);
+    public override bool HasExited(int pid) => !_hosts.Values.Any(host => host.Ended.IsCompleted);
 
     public override async Task<bool> HostAsync(string folder, int port)
     {

@@ -25,7 +25,7 @@ public sealed class TwoStacksTests
     private static readonly InfraConfig Prod = Staging with { ClusterName = "quorum-prod", CreateGitHubProvider = false };
 
     [Fact]
-    public async Task SecondStack_MadeAndDeleted_HasThingsOfItsOwnAndLeavesTheFirstAsItWas()
+    public async Task SecondStack_CreatedAndDeleted_HasItsOwnResourcesAndLeavesTheFirstUnchanged()
     {
         await using var cloud = await TestCloud.StartAsync();
         Assert.Empty(await CallAsync(cloud, "create", await ResourcesAsync(Staging, "staging")));

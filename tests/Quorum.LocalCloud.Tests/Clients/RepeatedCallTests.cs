@@ -39,11 +39,11 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     private (int Status, string Code, int Times) _failure;
     private int _requests;
 
-    public static MatrixTheoryData<string, int> LostAnswers => new(NotIdempotent.Keys, [503, Dropped]);
+    public static MatrixTheoryData<string, int> LostResponses => new(NotIdempotent.Keys, [503, Dropped]);
 
     [Theory]
-    [MemberData(nameof(LostAnswers))]
-    public async Task Call_NotIdempotentAndItsAnswerIsLost_IsSentOnce(string call, int status)
+    [MemberData(nameof(LostResponses))]
+    public async Task Call_NotIdempotentAndItsResponseIsLost_IsSentOnce(string call, int status)
     {
         _failure = (status, "ServiceUnavailable", int.MaxValue);
         var failure = await Record.ExceptionAsync(() => NotIdempotent[call](_aws));
@@ -58,7 +58,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     [InlineData("StartTask", 0)]
     [InlineData("TerminateInstances", 0)]
     [InlineData("TerminateInstances", 1)]
-    public async Task Stop_LocksTermEndsBeforeAnAttempt_IsNotSent(string call, int attemptsBefore)
+    public async Task Stop_LockExpiresBeforeAnAttempt_IsNotSent(string call, int attemptsBefore)
     {
         _failure = (503, "ServiceUnavailable", int.MaxValue);
         _aws.Permit = () => Task.FromResult<Action?>(() =>
@@ -113,7 +113,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         _server = builder.Build();
-        _server.Run(AnswerAsync);
+        _server.Run(RespondAsync);
         await _server.StartAsync();
         _aws = new(new QuorumSettings
         {
@@ -147,7 +147,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
 
     private async Task WriteAsync() => await new SsmRollStore(_aws.Ssm, "/quorum/q").WriteBootstrappedAsync("uuid", default);
 
-    private async Task AnswerAsync(HttpContext context)
+    private async Task RespondAsync(HttpContext context)
     {
         await context.Request.Body.CopyToAsync(Stream.Null);
         if (Interlocked.Increment(ref _requests) > _failure.Times) await context.Response.WriteAsync("{}");

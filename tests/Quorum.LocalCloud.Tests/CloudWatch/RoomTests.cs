@@ -49,7 +49,7 @@ public sealed class RoomTests : IAsyncLifetime
 
     [Fact]
     [Trait(Testing.Tier.Name, Testing.Tier.Scheduled)]
-    public async Task Room_FromTheFirstDayToAFillingDisk_IsToldAndFailsNothing()
+    public async Task DiskSpace_FromTheFirstDayToAFillingDisk_IsReportedAndFailsNothing()
     {
         await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
         Assert.Contains("hot: 0 % used; no forecast: 2 days of metrics are needed, but only ", await StatusAsync());
@@ -63,7 +63,7 @@ public sealed class RoomTests : IAsyncLifetime
             hot: too full (over 57 %) to rebuild the shards of a lost zone
 
             """,
-            WithoutTheVersionsEnd(await StatusAsync()));
+            WithoutEndOfSupport(await StatusAsync()));
         var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
         Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
         Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
@@ -84,7 +84,7 @@ public sealed class RoomTests : IAsyncLifetime
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
         Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
 
-        await GoBackToTheEarlierScriptAsync();
+        await RevertToTheEarlierScriptAsync();
         var status = await StatusAsync();
         Assert.Contains(
             "the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report disk usage in bytes", status);
@@ -93,7 +93,7 @@ public sealed class RoomTests : IAsyncLifetime
     /// <summary>
     /// Removes the end-of-support warning from the output of Status. This test uses the real clock, so the warning depends on the date.
     /// </summary>
-    private static string WithoutTheVersionsEnd(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
+    private static string WithoutEndOfSupport(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
 
     /// <summary>Checks that a refreshing Status screen reads the metric history only once an hour.</summary>
     private async Task WatchAsync()
@@ -106,7 +106,7 @@ public sealed class RoomTests : IAsyncLifetime
         Assert.InRange(_readings, 1, 2);
     }
 
-    private async Task GoBackToTheEarlierScriptAsync()
+    private async Task RevertToTheEarlierScriptAsync()
     {
         World.Do(() =>
         {

@@ -36,7 +36,7 @@ public sealed class AutoScalingTests : IAsyncLifetime
     [InlineData("deploy", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("nightly", "reports Successful: Launching a new EC2 instance: i-")]
     [InlineData("task", "could not be read (AccessDenied")]
-    public async Task LastActivity_AskedByARole_IsToldIfItHasTheRight(string role, string said)
+    public async Task LastActivity_RequestedByARole_IsReportedIfItHasThePermission(string role, string said)
     {
         var session = new Session("job", Config.RoleName(role), "job", "AROA1:job", DateTimeOffset.MaxValue, "secret", "token");
         _cloud.World.Do(() => _cloud.World.Get<Sessions>().Add(session));

@@ -15,7 +15,7 @@ public sealed class EnhancedScanTests
     private const string Ecr = "AmazonEC2ContainerRegistry_V20150921";
 
     [Fact]
-    public async Task Findings_OfInspector_NeedRightsThatTheDeployRoleHas()
+    public async Task Findings_OfInspector_NeedPermissionsThatTheDeployRoleHas()
     {
         await using var cloud = await TestCloud.StartAsync();
         var config = new InfraConfig

@@ -12,7 +12,7 @@ public sealed class UnplacedTaskTests
     [Theory]
     [InlineData("ECS_APPARMOR_CAPABLE=true", 512, "has not registered com.amazonaws.ecs.capability.selinux, which the task requires")]
     [InlineData("ECS_APPARMOR_CAPABLE=true\nECS_SELINUX_CAPABLE=true", 99_999, "has insufficient memory available")]
-    public async Task Read_TaskThatFitsNoInstance_SaysWhatIsMissing(string userData, int memory, string why)
+    public async Task Read_TaskThatFitsNoInstance_ReportsWhatIsMissing(string userData, int memory, string why)
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");
         var graph = Graphs.WithSlots("es-a1", "es-b1");

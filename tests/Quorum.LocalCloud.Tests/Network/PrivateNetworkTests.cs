@@ -56,7 +56,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Deploy_ANodeCannotListen_EndsItsTaskAndSaysWhy()
+    public async Task Deploy_ANodeCannotListen_StopsItsTaskAndReportsWhy()
     {
         var (settings, addresses) = await StartAsync();
         using var taken = _cloud!.World.Get<PrivateNetwork>().Open(addresses[1], _ => throw new SocketException());
@@ -68,7 +68,7 @@ public sealed class PrivateNetworkTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Node_WithAPortThatDoesNotExist_EndsWithTheReason()
+    public async Task Node_WithAPortThatDoesNotExist_ExitsWithTheReason()
     {
         await using var cluster = new SimulatedCluster(["es-a1"]) { Config = "http.port: 70000" };
 

@@ -24,7 +24,7 @@ internal sealed class ApiJudge(JsonNode schema)
         var request = _types[Key(endpoint["request"])];
         return query.AllKeys.SelectMany(name => OfParameter(request, name ?? query[name]!, query[name]!))
             .Concat(OfRequest(endpoint, request, exchange.Body))
-            .Concat(OfAnswer(_types[Key(endpoint["response"])], exchange, isWhole: query["filter_path"] is null))
+            .Concat(OfResponse(_types[Key(endpoint["response"])], exchange, isWhole: query["filter_path"] is null))
             // The specification describes only the nested form of settings.
             .Where(remark => query["flat_settings"] != "true" || !remark.Contains(".settings."))
             .Select(remark => $"{endpoint["name"]}: {remark}").Distinct();
@@ -78,7 +78,7 @@ internal sealed class ApiJudge(JsonNode schema)
             : types.OfBody(request, request["body"]!, JsonNode.Parse(body), "request");
     }
 
-    private IEnumerable<string> OfAnswer(JsonNode response, Exchange exchange, bool isWhole)
+    private IEnumerable<string> OfResponse(JsonNode response, Exchange exchange, bool isWhole)
     {
         if (exchange.Answer.Length == 0)
             return exchange.Method == "HEAD" || $"{response["body"]!["kind"]}" == "no_body" ? [] : ["answer is missing"];

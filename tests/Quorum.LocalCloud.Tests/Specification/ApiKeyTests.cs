@@ -28,10 +28,10 @@ public sealed class ApiKeyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Key_WhateverHappensToItsOwner_KeepsItsRightsUntilItIsUpdatedOrInvalidated()
+    public async Task Key_WhateverHappensToItsOwner_KeepsItsPermissionsUntilItIsUpdatedOrInvalidated()
     {
-        var (id, key) = await MakeAsync("""{"name":"all"}""", _owner);
-        var (_, greedy) = await MakeAsync("""
+        var (id, key) = await CreateKeyAsync("""{"name":"all"}""", _owner);
+        var (_, greedy) = await CreateKeyAsync("""
             {"name":"greedy","role_descriptors":{"r":{"indices":[{"names":["films"],"privileges":["all"]}]}}}
             """, _owner);
         Assert.Equal((403, 403), await ReadAsync(greedy));
@@ -53,9 +53,9 @@ public sealed class ApiKeyTests : IAsyncLifetime
     [Fact]
     public async Task Requests_AtTheEdges_GetTheStatusOfARealNode()
     {
-        var (id, key) = await MakeAsync("""{"name":"own"}""", _owner);
-        var (narrowId, narrow) = await MakeAsync("""{"name":"narrow","role_descriptors":{"none":{}}}""");
-        var (expiredId, expired) = await MakeAsync("""{"name":"expired","expiration":"0ms"}""");
+        var (id, key) = await CreateKeyAsync("""{"name":"own"}""", _owner);
+        var (narrowId, narrow) = await CreateKeyAsync("""{"name":"narrow","role_descriptors":{"none":{}}}""");
+        var (expiredId, expired) = await CreateKeyAsync("""{"name":"expired","expiration":"0ms"}""");
         (int Status, HttpMessageInvoker? Login, string Request)[] expected =
         [
             (403, narrow, "GET /"),
@@ -100,7 +100,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
         {"cluster":["manage_own_api_key"],"indices":[{"names":["{{index}}"],"privileges":["read"]}]}
         """);
 
-    private async Task<(string Id, HttpMessageInvoker Login)> MakeAsync(string body, HttpMessageInvoker? owner = null)
+    private async Task<(string Id, HttpMessageInvoker Login)> CreateKeyAsync(string body, HttpMessageInvoker? owner = null)
     {
         var answer = await _cluster.SendAsync("POST", Keys, body, owner);
         Assert.True(answer.Status == 200, answer.Text);

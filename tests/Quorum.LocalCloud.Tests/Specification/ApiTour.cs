@@ -67,9 +67,9 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await cluster.SucceedAsync("PUT", "/books/_doc/3", "{}");
     }
 
-    private async Task MendingAsync()
+    private async Task RepairingAsync()
     {
-        var order = new IndexOrder("books", "mended", new() { ["index.number_of_replicas"] = "0" }, ["index.blocks.*"]);
+        var order = new IndexRestoreRequest("books", "mended", new() { ["index.number_of_replicas"] = "0" }, ["index.blocks.*"]);
         await Call(() => Client.RestoreIndexAsync("backup", "first", order, default));
         await Client.WaitAsync("wait_for_status=green", Minute, default);
         var definition = await Call(() => Client.DefinitionOfAsync("mended", default));
@@ -167,7 +167,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.VerifyRepositoryAsync("backup", default));
         await Call(() => Client.RepositoriesAsync(default));
         await Call(() => Client.CreateSnapshotAsync("backup", "first", "books", default, new() { ["why"] = "test" }));
-        await SnapshotsEndAsync();
+        await WaitForSnapshotsAsync();
         await Call(() => Client.SnapshotsUnderWayAsync(default));
         await Call(() => Client.RunningSnapshotsAsync(default));
         await Call(() => Client.SnapshotProgressAsync(default));
@@ -184,13 +184,13 @@ internal sealed class ApiTour(RecordedCluster cluster)
             """);
         await Call(() => Client.WaitAsync("wait_for_status=green", Minute, default));
         await Call(() => Client.DeleteIndexAsync("mounted", default));
-        await MendingAsync();
+        await RepairingAsync();
         await Call(() => Client.PutSlmPolicyAsync(new("yearly", "<y-{now/d}>", "0 0 0 1 1 ? 2099", "backup", "30d", 1, 5, null), default));
         await Call(() => Client.SlmPolicyAsync("yearly", default));
         await Call(() => Client.SlmPoliciesAsync(default));
         await Call(() => Client.SlmStatusAsync(default));
         await cluster.SucceedAsync("PUT", "/_slm/policy/yearly/_execute");
-        await SnapshotsEndAsync();
+        await WaitForSnapshotsAsync();
         await cluster.SucceedAsync("POST", "/_slm/stop");
         await cluster.SucceedAsync("POST", "/_slm/start");
         await cluster.SucceedAsync("DELETE", "/_slm/policy/yearly");
@@ -199,7 +199,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
     }
 
     // filter_path keeps in-progress responses minimal, so the set of validated fields does not depend on the number of polls.
-    private Task<NodeAnswer> SnapshotsEndAsync() => NodeClient.UntilAsync(
+    private Task<NodeAnswer> WaitForSnapshotsAsync() => NodeClient.UntilAsync(
         () => cluster.SendAsync("GET", "/_snapshot/backup/_all?filter_path=snapshots.state"),
         answer => answer.Text.Contains("SUCCESS") && !answer.Text.Contains("IN_PROGRESS"));
 
@@ -213,7 +213,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.StatsAsync(default));
         await Call(() => Client.MasterAsync(default));
         await Call(() => Client.SettingsAsync(default));
-        await Call(() => Client.GivenSettingsAsync(default));
+        await Call(() => Client.ExplicitSettingsAsync(default));
         await Call(() => Client.PendingTasksAsync(default));
         await Call(() => Client.OldestPendingTaskAsync(default));
         await Call(() => Client.WhyAwayAsync(default));

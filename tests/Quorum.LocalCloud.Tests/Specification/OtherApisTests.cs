@@ -23,7 +23,7 @@ public sealed partial class OtherApisTests
             var request = new DefaultHttpContext { Request = { Method = method, Path = Placeholder().Replace(path, "x") } }.Request;
             var call = new RestCall(null!, request, "", default);
             var route = cluster.Runtime.Routes.FirstOrDefault(each => each.Takes(call));
-            if (route is null || OtherApis.Hides(call, route)) continue;
+            if (route is null || OtherApis.IsUnimplementedApi(call, route)) continue;
 
             taken++;
             if (call.Segments.Except(["x", .. route.Path.Split('/')]).Any()) problems.Add($"{method} {path} is taken for {route}");

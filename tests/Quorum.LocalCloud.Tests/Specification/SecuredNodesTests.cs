@@ -10,7 +10,7 @@ namespace Quorum.LocalCloud.Tests.Specification;
 public sealed class SecuredNodesTests
 {
     [Fact]
-    public async Task Application_WithItsOwnRole_MayAskForHealthLicenceAndFeaturesButNotForNodes()
+    public async Task Application_WithItsOwnRole_MayReadHealthLicenceAndFeaturesButNotNodes()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Eight);
         await cluster.StartAsync();

@@ -71,7 +71,7 @@ public sealed class RollLockTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Acquire_HolderHasEndedInThisVeryPlace_NeedsNoWait()
+    public async Task Acquire_HolderHasExitedOnThisMachine_NeedsNoWait()
     {
         await TakeAsync(Eve, Start);
         var written = (await _ssm.GetParameterAsync(new() { Name = Name })).Parameter.Value;

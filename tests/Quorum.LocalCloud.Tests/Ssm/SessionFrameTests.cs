@@ -29,7 +29,7 @@ public sealed class SessionFrameTests
     }
 
     [Fact]
-    public async Task MuxFrame_DamagedAtRandom_IsRefusedOrReadAsItStands()
+    public async Task MuxFrame_DamagedAtRandom_IsRefusedOrReadUnchanged()
     {
         for (var round = 0; round < Rounds; round++)
         {

@@ -56,7 +56,7 @@ public sealed class SessionTests : IAsyncLifetime
         })));
 
     [Fact]
-    public async Task Sessions_OfAJob_AreEndedByItAloneAndThrottled()
+    public async Task Sessions_OfAJob_AreTerminatedOnlyByThatJobAndThrottled()
     {
         var id = (await StartAsync()).SessionId;
         using var other = Job("second");
@@ -71,7 +71,7 @@ public sealed class SessionTests : IAsyncLifetime
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Tunnel_KilledIdleOrWithANewBastionOrNode_IsOpenedAgainAndEndsWithItsOwner()
+    public async Task Tunnel_KilledIdleOrWithANewBastionOrNode_IsReopenedAndClosesWithItsOwner()
     {
         var plugin = new SessionPlugin(RealPlugin.Require(), Config.Region, _cloud.Url, _cloud.KeyFile);
         using var server = new TcpListener(IPAddress.Loopback, 0);
@@ -100,7 +100,7 @@ public sealed class SessionTests : IAsyncLifetime
 
         await ReplaceAsync("es-a1");
         await Assert.ThrowsAsync<IOException>(() => AskAsync(1));
-        clock.Skipped = SessionTunnels.DoubtedIsKept;
+        clock.Skipped = SessionTunnels.SuspectTunnelLifetime;
         await AskAsync(10);
 
         // This test's AWS client does not retry, so a single throttled call would fail the test.

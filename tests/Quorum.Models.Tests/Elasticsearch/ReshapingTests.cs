@@ -147,7 +147,7 @@ public sealed class ReshapingTests
     }
 
     [Fact]
-    public void MovedCopy_OfAYellowShard_LeavesItsFilesUntilTheShardIsWhole()
+    public void MovedCopy_OfAYellowShard_LeavesItsFilesUntilTheShardIsGreen()
     {
         Form(("es-a2", Hot));
         _scene.Index(bytes: GiB);

@@ -26,7 +26,7 @@ public sealed class SavingTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Recovery_JustFinished_IsSavedBeforeAWriteOrANodesEnd(bool write)
+    public void Recovery_JustFinished_IsSavedBeforeAWriteOrANodeExit(bool write)
     {
         var index = _scene.Model.CreateIndex(_scene.Any(), "books")!;
         while (_scene.Status != HealthStatus.Green) Assert.True(_scene.Queue.Step());

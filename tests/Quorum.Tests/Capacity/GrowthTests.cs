@@ -77,7 +77,7 @@ public sealed class GrowthTests
         Assert.Equal(isUrgent, Tell(new(day => peak + day - 8 * (1 - Fraction(day + 0.99))), new(1)).IsUrgent);
 
     [Fact]
-    public void Forecast_AfterALargeDeletion_SaysThatItMayRepeat()
+    public void Forecast_AfterALargeDeletion_ReportsThatItMayRepeat()
     {
         var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
 
@@ -86,7 +86,7 @@ public sealed class GrowthTests
     }
 
     [Fact]
-    public void Forecast_WithUnderTwoDaysOfData_SaysSo() => Assert.Equal(
+    public void Forecast_WithUnderTwoDaysOfData_ReportsTooLittleData() => Assert.Equal(
         ["data: 40 % used; no forecast: 2 days of metrics are needed, but only 47 hours of the last week had data"],
         Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
 
@@ -113,7 +113,7 @@ public sealed class GrowthTests
         ];
         SlotDisk[] disks =
             [.. "abc".Select(zone => new SlotDisk(TierTests.Slot($"es-{zone}1"), 100 * Percent / 3, series.Used(0) * Percent / 3))];
-        return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hours).Tell(hasGroups: false, _ => "");
+        return TierForecast.From(new("data", disks, [], DiskWatermark.Parse(null)), hours).ToReport(hasGroups: false, _ => "");
     }
 
     private static Series Steady(Random random)

@@ -40,7 +40,7 @@ public sealed class TierTests
     }
 
     [Fact]
-    public void Tier_WithASlotThatIsAway_IsLeftOut() =>
+    public void Tier_WithASlotThatIsDown_IsLeftOut() =>
         Assert.Empty(Tier.Of(Infra(Three()), [new("es-a1", 100, 50), new("es-b1", 100, 50), new("es-c1")], Default));
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class TierTests
     public void Issue_WithoutAForecast_IsNeitherOpenedNorClosed()
     {
         var tier = Tiers(Three(), 500, 80).Single();
-        var (unknown, flat, filling) = (new TierForecast(tier, null).Tell(false, _ => ""), Tell(tier, 0), Tell(tier, 15));
+        var (unknown, flat, filling) = (new TierForecast(tier, null).ToReport(false, _ => ""), Tell(tier, 0), Tell(tier, 15));
 
         Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
         Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
@@ -117,7 +117,7 @@ public sealed class TierTests
 
     private static TierRoom Tell(Tier tier, double gibADay) => TierForecast
         .From(tier, [.. Enumerable.Range(1 - Growth.Week, Growth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
-        .Tell(hasGroups: false, gib => $"{gib} GiB");
+        .ToReport(hasGroups: false, gib => $"{gib} GiB");
 
     private static SlotOutputs[] Three() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];
 

@@ -32,7 +32,7 @@ public sealed class CertificateLivesTests
     }
 
     [Fact]
-    public void Slot_WhoseHttpsCertificateHasEnded_HasExpiredAlthoughItsOwnIsValid()
+    public void Slot_WithAnExpiredHttpsCertificate_CountsAsExpiredDespiteAValidNodeCertificate()
     {
         var lives = Lives(age: 1);
         lives = lives with { Slots = [.. lives.Slots, new("es-b1", lives.NodesEnd, new(Now.AddDays(-30), Now))] };
@@ -42,7 +42,7 @@ public sealed class CertificateLivesTests
     }
 
     /// <param name="age">The days since the nodes' certificates were signed.</param>
-    private static CertificateLives Lives(int age, int caDaysLeft = 1000)
+    private static CertificateDates Lives(int age, int caDaysLeft = 1000)
     {
         var signed = Now.AddDays(-age);
         var ends = signed + CertificateAuthority.NodeValidity;

@@ -91,7 +91,7 @@ public sealed class HttpsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Rotation_WithATeamsCertificate_KeepsItAndDropsFormerOnes()
+    public async Task Rotation_WithATeamsCertificate_KeepsItAndDropsPreviousOnes()
     {
         foreach (var ca in new[] { new TeamCa(), _ca })
         {

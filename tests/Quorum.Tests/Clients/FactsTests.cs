@@ -4,7 +4,7 @@ namespace Quorum.Tests.Clients;
 
 public sealed class FactsTests
 {
-    private static readonly Question Services = new(Topic.Resource, "services");
+    private static readonly FactKey Services = new(Topic.Resource, "services");
 
     private readonly Facts _facts;
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
@@ -15,7 +15,7 @@ public sealed class FactsTests
     private static CancellationToken Cancellation => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Fact_AskedOnManyThreadsAtOnce_IsReadOnce()
+    public async Task Fact_RequestedOnManyThreadsAtOnce_IsReadOnce()
     {
         const int threads = 8, rounds = 200;
         using var start = new Barrier(threads);
@@ -48,7 +48,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public async Task Refusal_IsTheAnswerOfEveryReader_ButATimeOutIsNotKept()
+    public async Task Refusal_IsCachedForEveryReader_ButATimeoutIsNot()
     {
         await Assert.ThrowsAsync<TimeoutException>(() => FailAsync(new TimeoutException()));
         await Assert.ThrowsAsync<UnauthorizedAccessException>(() => FailAsync(new UnauthorizedAccessException()));
@@ -59,7 +59,7 @@ public sealed class FactsTests
     }
 
     [Fact]
-    public async Task Reader_WhenTheFirstOneIsCancelled_StillGetsAnAnswer()
+    public async Task Reader_WhenTheFirstOneIsCancelled_StillGetsAResult()
     {
         var slow = new TaskCompletionSource<int>();
         var first = _facts.ReadAsync(Services, () => slow.Task, Cancellation);
@@ -95,6 +95,6 @@ public sealed class FactsTests
         Assert.Equal(5, await CountAsync(Services));
     }
 
-    private Task<int> CountAsync(Question question) =>
+    private Task<int> CountAsync(FactKey question) =>
         _facts.ReadAsync(question, () => Task.Run(() => Interlocked.Increment(ref _reads)), Cancellation);
 }

@@ -38,7 +38,7 @@ public sealed class CronTests
     [InlineData("0 0 0 ? * ?", "must have ?")]
     [InlineData("0 0 1,24 * * ?", "has the hour 24")]
     [InlineData("0 0 0 ? * 0-5", "has the weekday 0")]
-    public void Schedule_ThatIsWrong_SaysWhyAndNeverRuns(string schedule, string problem)
+    public void Schedule_ThatIsInvalid_ReportsWhyAndNeverRuns(string schedule, string problem)
     {
         var cron = new Cron(schedule);
 

@@ -29,7 +29,7 @@ public sealed class ElasticsOwnTests
     [InlineData("index-templates", "kibana_sample_data_logs", """{"index_patterns":["kibana_sample_data_logs"]}""")]
     [InlineData("settings", "logsdb.prior_logs_usage", "\"true\"")]
     [InlineData("settings", "archived.search.remote.connect", "\"true\"")]
-    public void Definition_ThatElasticsearchOrKibanaMade_IsNotMadeByHand(string kind, string name, string body) =>
+    public void Definition_ThatElasticsearchOrKibanaCreated_IsNotListedAsManual(string kind, string name, string body) =>
         Assert.Empty(ByHand(kind, name, body));
 
     [Theory]
@@ -43,7 +43,7 @@ public sealed class ElasticsOwnTests
     [InlineData("index-templates", "our-monitoring", """{"index_patterns":[".monitoring-*"]}""")]
     [InlineData("roles", "kibana-readers", """{"cluster":[]}""")]
     [InlineData("settings", "search.max_buckets", "\"9\"")]
-    public void Definition_ThatPeopleMadeOrFilledIn_IsMadeByHand(string kind, string name, string body) =>
+    public void Definition_ThatPeopleCreatedOrFilledIn_IsListedAsManual(string kind, string name, string body) =>
         Assert.Equal(name, Assert.Single(ByHand(kind, name, body)).Name);
 
     [Fact]

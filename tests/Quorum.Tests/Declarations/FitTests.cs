@@ -51,7 +51,7 @@ public sealed class FitTests : IDisposable
     [InlineData("low", "5%", "refused: .*a percentage means the used space")]
     [InlineData("low", "0.3", "warning: .*when it is 30% full")]
     [InlineData("low", "80%", @"\A\z")]
-    public void Watermark_InEitherFile_IsHeldAgainstTheVolume(string level, string value, string said)
+    public void Watermark_InEitherFile_IsComparedWithTheVolume(string level, string value, string said)
     {
         // Elasticsearch requires that either all three watermarks are sizes, or none of them.
         var others = value.EndsWith("GB", StringComparison.Ordinal) ? ["low", "high"] : Array.Empty<string>();
@@ -65,7 +65,7 @@ public sealed class FitTests : IDisposable
     }
 
     [Fact]
-    public void Watermark_WithNodeGroups_IsHeldAgainstTheSmallestVolume()
+    public void Watermark_WithNodeGroups_IsComparedWithTheSmallestVolume()
     {
         _team.Settings = _team.Settings with { NodeGroups = Tiers };
         var lines = $"{Watermark}.low: 60gb\n{Watermark}.high: 20gb\n{Watermark}.flood_stage: 10gb";
@@ -97,7 +97,7 @@ public sealed class FitTests : IDisposable
     }
 
     [Fact]
-    public void Filter_ThatTheTemplateTakesBack_IsNoMisfit() => Assert.Empty(Plan(
+    public void Filter_ThatTheTemplateResets_IsNoMisfit() => Assert.Empty(Plan(
         (Component, "template: {settings: {routing.allocation.require.box: gone}}"),
         (Template, "index_patterns: a-*\ncomposed_of: [part]\ntemplate: {settings: {routing.allocation.require.box: }}")));
 
@@ -130,7 +130,7 @@ public sealed class FitTests : IDisposable
     [InlineData("cluster.max_shards_per_node: 1", "refused: .*room for 6 shard copies")]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 2", "refused: .*a.yml.*12 of an index's 20 primary")]
     [InlineData("cluster.routing.allocation.total_shards_per_node: 400", @"\A\z")]
-    public void ShardLimit_OfTheCluster_IsHeldAgainstTheNodes(string setting, string said) => Assert.Matches(said, Plan(
+    public void ShardLimit_OfTheCluster_IsComparedWithTheNodes(string setting, string said) => Assert.Matches(said, Plan(
         ("settings.yml", setting), (Template, "index_patterns: a-*\ntemplate: {settings: {number_of_shards: 20}}")));
 
     [Theory]
@@ -159,7 +159,7 @@ public sealed class FitTests : IDisposable
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "refuses to roll over")]
     [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
     [InlineData(false, "priority: 5", @"\A\z")]
-    public void Rollover_OfAPolicyThatAComponentNames_IsHeldAgainstTheTemplate(bool rolls, string rest, string said)
+    public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool rolls, string rest, string said)
     {
         var hot = rolls ? "hot: {actions: {rollover: {max_age: 1d}}}, " : "";
 
@@ -177,7 +177,7 @@ public sealed class FitTests : IDisposable
     [InlineData("tokenizer.t: {type: kuromoji_tokenizer, user_dictionary: ja.txt}", "refused: .*lacks config/ja.txt")]
     [InlineData("filter.f: {type: hunspell, locale: en_US}", "refused: .*lacks config/hunspell/en_US/")]
     [InlineData("filter.f: {type: stemmer, language: english}", @"\A\z")]
-    public void File_ThatAnAnalyzerNames_MustBeInTheImage(string analysis, string said)
+    public void File_ThatAnAnalyzerSpecifies_MustBeInTheImage(string analysis, string said)
     {
         _team.Write("config/analysis/there.txt", "the\n");
 
@@ -215,7 +215,7 @@ public sealed class FitTests : IDisposable
     [InlineData("a-1", "the existing index a-1 stays as it is")]
     [InlineData("a-1 b-1 .ds-a-log-2026.01.31-000002", "2 existing indices stay as they are, such as a-1")]
     [InlineData("b-1", null)]
-    public void Component_Changed_SaysThatExistingIndicesStay(string indices, string? note)
+    public void Component_Changed_ReportsThatExistingIndicesStay(string indices, string? note)
     {
         (string, string) template = (Template, "index_patterns: a-*\ncomposed_of: [part]");
         var content = Applied(ClusterFolderTests.Read((Component, "template: {}"), template));

@@ -113,7 +113,7 @@ public sealed class SourceFileTests
     [InlineData("slm", """{"x":{"policy":BODY,"stats":{}}}""", """{"name":"a","schedule":"0 0 1 * * ?","repository":"quorum"}""")]
     [InlineData("index-templates", """{"index_templates":[{"name":"x","index_template":BODY}]}""", """{"index_patterns":["a"]}""")]
     [InlineData("component-templates", """{"name":"x","component_template":BODY}""", """{"template":{}}""")]
-    public void Answer_OfAGet_MeansItsDefinition(string folder, string answer, string body)
+    public void Response_OfAGet_MeansItsDefinition(string folder, string answer, string body)
     {
         var read = Assert.Single(ClusterFolderTests.Read(($"{folder}/a.json", answer.Replace("BODY", body))));
 
@@ -121,7 +121,7 @@ public sealed class SourceFileTests
     }
 
     [Fact]
-    public void Answer_WithSeveralDefinitions_IsRefusedAsOne() => Assert.Contains(
+    public void Response_WithSeveralDefinitions_IsRefusedAsOne() => Assert.Contains(
         "a GET response with 2 definitions",
         Assert.Throws<StageException>(() => ClusterFolderTests.Read(("roles/a.yml", "a: {cluster: []}\nb: {cluster: []}"))).Message);
 

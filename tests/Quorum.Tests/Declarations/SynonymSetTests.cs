@@ -24,7 +24,7 @@ public sealed class SynonymSetTests : HttpMessageHandler
         Assert.All(rules.Split('|'), rule => Assert.Equal(isValid, SynonymRules.IsValid(rule)));
 
     [Fact]
-    public async Task Set_ThatAShardCannotLoad_IsTakenBack()
+    public async Task Set_ThatAShardCannotLoad_IsReverted()
     {
         var client = new ElasticsearchClient(
             new(this, disposeHandler: false), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });

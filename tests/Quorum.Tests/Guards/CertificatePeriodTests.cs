@@ -10,7 +10,7 @@ namespace Quorum.Tests.Guards;
 /// <summary>All dates in these tests differ, so a test fails if the code compares the wrong date.</summary>
 public sealed class CertificatePeriodTests
 {
-    private static readonly CertificateLives Lives =
+    private static readonly CertificateDates Lives =
         new(Day(0), TlsState.First, new(Day(-1), Day(364), Day(100)), new(Day(-500), Day(2000)), [new("es-a1", Day(200), null)]);
 
     [Theory]
@@ -18,7 +18,7 @@ public sealed class CertificatePeriodTests
     [InlineData(40, 10, 20, 30)]
     [InlineData(30, 40, 10, 20)]
     [InlineData(20, 30, 40, 10)]
-    public void FirstEnd_OfAllCertificates_IsTheEarliest(int running, int stored, int https, int former)
+    public void FirstExpiry_OfAllCertificates_IsTheEarliest(int running, int stored, int https, int former)
     {
         var lives = Lives with
         {
@@ -42,29 +42,29 @@ public sealed class CertificatePeriodTests
         Assert.Equal(isReached, At(Day(200)).Refusal() is not null);
         Assert.Equal(isReached, withHttps.HasHttpsExpired);
 
-        CertificateLives At(DateTimeOffset deadline) => Lives with { Now = deadline.AddSeconds(seconds) };
+        CertificateDates At(DateTimeOffset deadline) => Lives with { Now = deadline.AddSeconds(seconds) };
     }
 
     [Fact]
     public void StoredCertificates_SignedYesterday_AreFreshWhateverTheNodesStillUse() => Assert.False(Lives.AreStale);
 
     [Fact]
-    public void Nodes_StartedBetweenSignings_EachKeepTheEndOfTheirOwnCertificate()
+    public void Nodes_StartedBetweenSignings_EachKeepTheExpiryOfTheirOwnCertificate()
     {
         var first = Signing.Of(new(Day(0), Day(100)));
         var second = first.Then(new(Day(10), Day(110)), [Day(5)]);
 
         var third = second.Then(new(Day(20), Day(120)), [Day(15), Day(5)]);
 
-        Assert.Equal(Day(100), third.EndsFor(Day(5)));
-        Assert.Equal(Day(110), third.EndsFor(Day(15)));
-        Assert.Equal(Day(120), third.EndsFor(third.At));
+        Assert.Equal(Day(100), third.ExpiryFor(Day(5)));
+        Assert.Equal(Day(110), third.ExpiryFor(Day(15)));
+        Assert.Equal(Day(120), third.ExpiryFor(third.At));
         Assert.Equal(Day(100), third.FormerEnds);
         Assert.Equal(first, third.Former?.Former);
     }
 
     [Fact]
-    public void FormerGeneration_Replaced_KeepsItsEndForTheNodesThatUseIt()
+    public void PreviousGeneration_Replaced_KeepsItsExpiryForTheNodesThatUseIt()
     {
         var lives = Lives with
         {
@@ -74,11 +74,11 @@ public sealed class CertificatePeriodTests
 
         var state = lives.With(new(Day(0), Day(365)), lives.FormerGeneration);
 
-        Assert.Equal(Day(65), state.FormerSigned!.EndsFor(Day(-200)));
+        Assert.Equal(Day(65), state.FormerSigned!.ExpiryFor(Day(-200)));
     }
 
     [Fact]
-    public void Chain_WhoseYoungerCertificateEndsFirst_EndsWithThatOne()
+    public void Chain_WhoseYoungerCertificateExpiresFirst_ExpiresWithThatOne()
     {
         var chain = $"{Certificate(Day(0), Day(90))}\n{Certificate(Day(10), Day(20))}";
 

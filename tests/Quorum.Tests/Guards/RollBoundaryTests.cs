@@ -55,7 +55,7 @@ public sealed class RollBoundaryTests
     [Theory]
     [InlineData(0, false)]
     [InlineData(-1, true)]
-    public void Stop_OfASetWithOneRunningNode_NeedsTimeForAWholeRestart(int spareSeconds, bool isRefused)
+    public void Stop_OfASetWithOneRunningNode_NeedsTimeForACompleteRestart(int spareSeconds, bool isRefused)
     {
         var policy = Policy.Default with { StopsAt = Make.Now.AddSeconds(spareSeconds) + Policy.Default.RestartTime };
         var view = View(Calm with { Cluster = Calm.Cluster with { Joined = Goal.All - A1 } }, policy);
@@ -64,10 +64,10 @@ public sealed class RollBoundaryTests
     }
 
     [Fact]
-    public void DrainedShard_AfterAFailedPoll_MayStillHaveFilesOnItsFormerSlot()
+    public void DrainedShard_AfterAFailedPoll_MayStillHaveFilesOnItsPreviousSlot()
     {
         var moving = new ShardView("logs", 0, [new(2, true, CopyState.Relocating, true) { Target = 4 }]);
-        var files = new LeftFiles(A1);
+        var files = new LeftoverShardFiles(A1);
         files.Note(Calm.Cluster);
 
         files.Note(ClusterSnapshot.Unreachable(Make.Now, "no answer", 6));

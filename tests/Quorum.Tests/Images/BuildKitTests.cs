@@ -73,7 +73,7 @@ public sealed class BuildKitTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Build_WithoutBuildx_IsRefusedWithTheWayOut(bool hasDocker)
+    public async Task Build_WithoutBuildx_IsRefusedWithTheNextStep(bool hasDocker)
     {
         if (hasDocker) Install(version: "exit 1");
 
@@ -90,7 +90,7 @@ public sealed class BuildKitTests : IDisposable
     }
 
     [Fact]
-    public async Task Build_RunWithoutEmulation_NamesTheStepAndTheWayOut()
+    public async Task Build_RunWithoutEmulation_NamesTheStepAndTheNextStep()
     {
         Install(@"printf '%s\n' '#5 [2/2] RUN make' '#5 0.2 exec /bin/sh: exec format error' 'ERROR: failed to solve' >&2; exit 1");
 

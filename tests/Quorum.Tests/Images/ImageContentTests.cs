@@ -49,7 +49,7 @@ public sealed class ImageContentTests : IDisposable
     [Theory]
     [InlineData("RUN echo 'a: b' >> config/elasticsearch.yml")]
     [InlineData("COPY --from=ours:1 /a.yml config/elasticsearch.yml")]
-    public void Settings_ThatAStepMakes_AreNamedAsNotChecked(string step) =>
+    public void Settings_ThatAStepCreates_AreNamedAsNotChecked(string step) =>
         Assert.Contains("cannot check this step's changes", Assert.Single(_folder.Steps(step).Read().Warnings));
 
     [Theory]
@@ -68,7 +68,7 @@ public sealed class ImageContentTests : IDisposable
     }
 
     [Fact]
-    public void Link_ThatACopyNames_IsFollowedWithinTheFolderOnly()
+    public void Link_ThatACopySpecifies_IsFollowedWithinTheFolderOnly()
     {
         _folder.Write("prod/elasticsearch.yml", Harmful).Link("now", "prod").Link("away", "../..").Steps("COPY now config\nCOPY away /a");
 

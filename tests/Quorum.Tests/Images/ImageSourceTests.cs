@@ -31,7 +31,7 @@ public sealed class ImageSourceTests : IDisposable
     }
 
     [Fact]
-    public void Folder_OfTheRelease_GetsThePresentEntryPointAndItsCopiesAreNamed()
+    public void Folder_OfTheRelease_GetsTheCurrentEntryPointAndItsCopiesAreNamed()
     {
         var present = _folder.Sent(EntryPoint);
         UnpackRelease();
@@ -119,7 +119,7 @@ public sealed class ImageSourceTests : IDisposable
     }
 
     [Fact]
-    public void Folder_ProblemsInSeveralFiles_AreToldAtOnce()
+    public void Folder_ProblemsInSeveralFiles_AreReportedAtOnce()
     {
         File.AppendAllText(_folder["Dockerfile"], "COPY nothing /\nUSER root\n");
         _folder.Write(TeamFolder.Yml, "node.attr.a:\nnode.roles: []")
@@ -131,7 +131,7 @@ public sealed class ImageSourceTests : IDisposable
     }
 
     [Fact]
-    public async Task DryRun_HarmfulSetting_IsRefusedBeforeAnyoneIsAsked()
+    public async Task DryRun_HarmfulSetting_IsRefusedBeforeAnyRequest()
     {
         using var context = new StageContext(_folder.Write(TeamFolder.Yml, "node.roles: [data]").Settings, SystemClock.Instance);
 

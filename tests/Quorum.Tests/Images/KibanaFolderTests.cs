@@ -16,7 +16,7 @@ public sealed class KibanaFolderTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public void SecretInUrl_OfTheCase_IsToldWithItsPlaceInSsmAndNotQuoted()
+    public void SecretInUrl_OfTheCase_IsReportedWithItsPlaceInSsmAndNotQuoted()
     {
         _folder.Take("kibana-secret-in-url");
 
@@ -42,14 +42,14 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("Dockerfile", $"{From}ENV MAIL_PASSWORD=hunter2")]
     [InlineData("Dockerfile", $"{From}ENV HTTPS_PROXY=http://me:hunter2@proxy.test")]
     [InlineData("Dockerfile", $"{From}RUN echo hunter2 | bin/PRODUCT-keystore add -x a.b")]
-    public void Secret_InEitherFolder_IsToldAndNotQuoted(string file, string text)
+    public void Secret_InEitherFolder_IsReportedAndNotQuoted(string file, string text)
     {
         foreach (var product in (string[])["elasticsearch", "kibana"])
         {
             var path = file.Replace("SETTINGS", "config/PRODUCT.yml").Replace("PRODUCT", product);
             _folder.Write($"../{product}/{path}", text.Replace("PRODUCT", product));
 
-            var told = Told(product == "kibana" ? Read : _folder.Read);
+            var told = Reported(product == "kibana" ? Read : _folder.Read);
 
             Assert.Matches($"images/{product}/{path}.*(in clear|in a layer)", told);
             Assert.DoesNotContain("hunter2", told);
@@ -63,8 +63,8 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("a: &ours { port: 80 }\nserver: { <<: *ours }", "server.port")]
     [InlineData("a: &a [*a]", "line 1")]
     [InlineData("xpack.security: { encryptionKey: }", "would be replaced by the key that Quorum keeps")]
-    public void Yaml_ThatOnlyKibanaReads_IsLookedInto(string text, string says) =>
-        Assert.Contains(says, Told(With(Yml, text).Read));
+    public void Yaml_ThatOnlyKibanaReads_IsChecked(string text, string says) =>
+        Assert.Contains(says, Reported(With(Yml, text).Read));
 
     [Fact]
     public void FilesIgnored_OfTheCase_AreAllUsed()
@@ -177,7 +177,7 @@ public sealed class KibanaFolderTests : IDisposable
     }
 
     [Fact]
-    public void SettingsOf7_OfTheCase_AreToldOn7AndRefusedBeforeTheUpgrade()
+    public void SettingsOf7_OfTheCase_AreReportedOn7AndRefusedBeforeTheUpgrade()
     {
         _folder.Take("kibana-8-settings");
 
@@ -196,7 +196,7 @@ public sealed class KibanaFolderTests : IDisposable
         Assert.Contains("prevents that version from starting", On(after).Refusal());
     }
 
-    private static string Told(Func<ImageSource> read)
+    private static string Reported(Func<ImageSource> read)
     {
         try
         {

@@ -15,17 +15,17 @@ namespace Quorum.Tests.Kibana;
 /// </summary>
 public sealed class KibanaServiceTests
 {
-    private const string Former = "kibana:1", Next = "kibana:2";
+    private const string Previous = "kibana:1", Next = "kibana:2";
 
     private readonly List<EcsTask> _started = [];
-    private string _revision = Former;
+    private string _revision = Previous;
     private int _count;
-    private int _looksWithTheFormer;
+    private int _pollsWithThePrevious;
 
     [Fact]
-    public async Task Run_AfterTheStopOfAnUpgrade_NeverStartsTheFormerRevision()
+    public async Task Run_AfterTheStopOfAnUpgrade_NeverStartsThePreviousRevision()
     {
-        var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
+        var service = new KibanaService(Scripted.Client<IAmazonECS>(Respond), "q", new ManualClock());
 
         await service.RunAsync(Next, place: new("role", "group", []), default);
 
@@ -34,20 +34,20 @@ public sealed class KibanaServiceTests
 
     /// <summary>The previous run was killed after it set the task definition, but before it raised the desired count.</summary>
     [Fact]
-    public async Task Run_WhileTheFormerDeploymentIsStillListed_NeverStartsTheFormerRevision()
+    public async Task Run_WhileThePreviousDeploymentIsStillListed_NeverStartsThePreviousRevision()
     {
         Update(new() { TaskDefinition = Next });
-        var service = new KibanaService(Scripted.Client<IAmazonECS>(Answer), "q", new ManualClock());
+        var service = new KibanaService(Scripted.Client<IAmazonECS>(Respond), "q", new ManualClock());
 
         await service.RunAsync(Next, place: new("role", "group", []), default);
 
         Assert.Equal([Next], _started.Select(task => task.TaskDefinitionArn));
     }
 
-    private object Answer(object request) => request switch
+    private object Respond(object request) => request switch
     {
         UpdateServiceRequest update => Update(update),
-        DescribeServicesRequest => new DescribeServicesResponse { Services = [Look()] },
+        DescribeServicesRequest => new DescribeServicesResponse { Services = [Poll()] },
         DescribeTaskDefinitionRequest asked => new DescribeTaskDefinitionResponse { TaskDefinition = Definition(asked.TaskDefinition) },
         ListTasksRequest => new ListTasksResponse { TaskArns = _started.ConvertAll(task => task.TaskArn) },
         DescribeTasksRequest => new DescribeTasksResponse { Tasks = _started },
@@ -59,25 +59,25 @@ public sealed class KibanaServiceTests
         if (request.TaskDefinition is not null && request.TaskDefinition != _revision)
         {
             _revision = request.TaskDefinition;
-            _looksWithTheFormer = 3;
+            _pollsWithThePrevious = 3;
         }
 
         if (request.DesiredCount > _count)
         {
             _count = request.DesiredCount.Value;
-            if (_looksWithTheFormer > 0) Start(Former, "STOPPED");
+            if (_pollsWithThePrevious > 0) Start(Previous, "STOPPED");
             Start(_revision, "RUNNING");
         }
         return new();
     }
 
-    private Service Look()
+    private Service Poll()
     {
         List<Deployment> deployments = [new() { Status = "PRIMARY", TaskDefinition = _revision }];
-        if (_looksWithTheFormer > 0)
+        if (_pollsWithThePrevious > 0)
         {
-            _looksWithTheFormer--;
-            deployments.Add(new() { Status = "ACTIVE", TaskDefinition = Former });
+            _pollsWithThePrevious--;
+            deployments.Add(new() { Status = "ACTIVE", TaskDefinition = Previous });
         }
         return new() { Status = "ACTIVE", TaskDefinition = _revision, DesiredCount = _count, Deployments = deployments };
     }

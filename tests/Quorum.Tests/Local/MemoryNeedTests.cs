@@ -11,7 +11,7 @@ public sealed class MemoryNeedTests
     [InlineData(6, false, "6 real nodes need 6.0 GiB")]
     [InlineData(6, true, "6 real nodes and Kibana need 7.0 GiB")]
     public void Need_OfACluster_FollowsItsNodes(int nodes, bool hasKibana, string said) =>
-        Assert.Equal($"the Docker engine has 1.9 GiB of memory, and {said}", new MemoryNeed(nodes, hasKibana).Against(2047));
+        Assert.Equal($"the Docker engine has 1.9 GiB of memory, and {said}", new MemoryNeed(nodes, hasKibana).DescribeShortage(2047));
 
     [Fact]
     public void SmallerCluster_ForAnyEngineAndShape_IsTheLargestThatFits()

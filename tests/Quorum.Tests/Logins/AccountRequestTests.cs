@@ -21,7 +21,7 @@ public sealed class AccountRequestTests
     [InlineData("shop", null, "wide", "ApplicationRights")]
     [InlineData("shop", "rotate", "rollover", "ApplicationRights")]
     [InlineData(null, null, "narrow", "ApplicationName")]
-    public void Application_RightsThatCannotBeGiven_AreRefused(string? name, string? action, string rights, string blamed)
+    public void Application_PermissionsThatCannotBeGranted_AreRefused(string? name, string? action, string rights, string blamed)
     {
         var refusal = Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Application, name, action, null, rights));
 
@@ -41,7 +41,7 @@ public sealed class AccountRequestTests
     }
 
     [Fact]
-    public void Reader_SeveralWrongValues_AreToldAtOnce() => Assert.Equal(
+    public void Reader_SeveralWrongValues_AreReportedAtOnce() => Assert.Equal(
         ["Ann", "3", "/.*/", "-secret"],
         Assert.Throws<InputException>(() => AccountRequest.Read(AccountKind.Reader, "Ann", "3", "shop-*+/.*/+-secret"))
             .Problems.Select(problem => problem.Value));

@@ -30,7 +30,7 @@ public sealed class MovePlanTests
     {
         var plan = Plan("shop", "books") with { Old = Old(new() { [setting] = value }, Shard, "books") };
 
-        Assert.Matches(expected, Told(plan));
+        Assert.Matches(expected, Reported(plan));
         Assert.DoesNotContain(ObstaclesOf(plan), obstacle => obstacle.Index == "books");
     }
 
@@ -43,7 +43,7 @@ public sealed class MovePlanTests
         long?[] lastWrites = [null, 8, 9, 10];
         var states = from source in sources from block in blocks from last in lastWrites select (source, block, last);
 
-        var overwritten = states.Where(state => Told(Moved(Plan("shop"), state.source, state.block, state.last)) == "");
+        var overwritten = states.Where(state => Reported(Moved(Plan("shop"), state.source, state.block, state.last)) == "");
 
         Assert.Equal((Source, "true", 9L), Assert.Single(overwritten));
     }
@@ -53,21 +53,21 @@ public sealed class MovePlanTests
     {
         var plan = Plan("shop") with { Site = RestorePlanTests.Site(room: 0) };
 
-        Assert.Matches("the restore needs 2 GiB.*larger volumes", Told(plan));
-        Assert.Empty(Told(Moved(plan)));
+        Assert.Matches("the restore needs 2 GiB.*larger volumes", Reported(plan));
+        Assert.Empty(Reported(Moved(plan)));
     }
 
     [Fact]
-    public void Snapshot_OfAPart_NeverStandsForTheWhole()
+    public void Snapshot_OfAPart_NeverCountsAsAFullSnapshot()
     {
         var part = Plan("books");
         var older = Plan("books", "shop").Snapshot with { Snapshot = "older", StartTimeInMillis = 1 };
         var old = Old([], Shard, "books");
 
         Assert.Matches("lacks shop", Assert.Throws<MoveRefusedException>(() => MoveSnapshot.Choose([older, part.Snapshot], All)).Message);
-        Assert.Matches("^shop: an earlier round", Told(Moved(part)));
-        Assert.Matches("^shop: it exists on the old cluster", Told(part with { Old = old, Request = All with { IsLast = true } }));
-        Assert.Matches("^shop: .*lacks some", Told(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
+        Assert.Matches("^shop: an earlier round", Reported(Moved(part)));
+        Assert.Matches("^shop: it exists on the old cluster", Reported(part with { Old = old, Request = All with { IsLast = true } }));
+        Assert.Matches("^shop: .*lacks some", Reported(part with { Snapshot = part.Snapshot with { Failures = [new("shop")] } }));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class MovePlanTests
 
     [Fact]
     public void DataStream_IsRefused_WithTheCommandThatBringsIt() =>
-        Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", Told(Plan(".ds-logs-2026.01.01-000001")));
+        Assert.Matches("^logs: .*RestoreData .*--restore-indices logs", Reported(Plan(".ds-logs-2026.01.01-000001")));
 
     [Theory]
     [InlineData("2.11.0", 136_327_827, "from-opensearch")]
@@ -96,13 +96,13 @@ public sealed class MovePlanTests
         ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
         ShardFacts[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
 
-        Assert.Null(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
-        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "last", new(1, GiB + 1)));
-        Assert.NotNull(MoveProof.AgainstSnapshot("shop", origins, "another", new(1, GiB)));
+        Assert.Null(MoveProof.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
+        Assert.NotNull(MoveProof.CompareWithSnapshot("shop", origins, "last", new(1, GiB + 1)));
+        Assert.NotNull(MoveProof.CompareWithSnapshot("shop", origins, "another", new(1, GiB)));
         Assert.NotNull(Against(Old(new() { ["index.creation_date"] = "7" }, Shard)));
         Assert.All(others, other => Assert.NotNull(Against(Old([], other))));
 
-        Obstacle? Against(OldState old) => MoveProof.AgainstOld(plan.Site.Indices["shop"], plan.Primaries, old);
+        Obstacle? Against(OldState old) => MoveProof.CompareWithOld(plan.Site.Indices["shop"], plan.Primaries, old);
     }
 
     /// <summary>A snapshot that is taken while clients are writing can contain the latest write but miss an earlier write.</summary>
@@ -145,7 +145,7 @@ public sealed class MovePlanTests
     }
 
     [Fact]
-    public void Options_ThatAreWrong_AreToldAtOnceWithoutThePassword()
+    public void Options_ThatAreWrong_AreReportedAtOnceWithoutThePassword()
     {
         var refused = Assert.Throws<InputException>(
             () => MoveRequest.Read("backups/../x", "Shop", "a b", "A", "https://ann:hunter22@old.example.com", isLast: true));
@@ -162,12 +162,12 @@ public sealed class MovePlanTests
         var silent = Moved(Plan("shop"), lastWrite: null);
         var alias = Plan("shop") with { Site = Plan().Site with { Names = new HashSet<string> { "shop" } } };
 
-        Assert.Matches("^shop: an alias or a data stream has that name", Told(alias));
-        Assert.Matches("block was removed on this cluster; add the write block again", Told(lifted));
+        Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
+        Assert.Matches("block was removed on this cluster; add the write block again", Reported(lifted));
         Assert.Matches(
-            "block was removed on this cluster; .*on this cluster, delete it", Told(With(lifted, Earlier with { Writes = null })));
-        Assert.Matches("one of its shards does not respond", Told(silent));
-        Assert.Matches("from a newer snapshot", Told(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
+            "block was removed on this cluster; .*on this cluster, delete it", Reported(With(lifted, Earlier with { Writes = null })));
+        Assert.Matches("one of its shards does not respond", Reported(silent));
+        Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
     }
 
     [Fact]
@@ -176,9 +176,9 @@ public sealed class MovePlanTests
         var silent = Moved(Plan("shop"), lastWrite: null);
         var closed = With(With(silent, OfThisSnapshot), Closed, "true");
 
-        Assert.Empty(Told(closed with { Old = Old([], Shard), Request = Last }));
-        Assert.Empty(Told(With(silent, Earlier with { Writes = null })));
-        Assert.Empty(Told(With(Moved(Plan("shop")), Earlier with { Writes = null })));
+        Assert.Empty(Reported(closed with { Old = Old([], Shard), Request = Last }));
+        Assert.Empty(Reported(With(silent, Earlier with { Writes = null })));
+        Assert.Empty(Reported(With(Moved(Plan("shop")), Earlier with { Writes = null })));
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class MovePlanTests
     {
         var plan = With(Moved(Plan("shop") with { Site = RestorePlanTests.Site(room: 0) }), "index.number_of_replicas", "2");
 
-        Assert.Matches("the restore needs 6 GiB", Told(Sized(plan, new(1, 3 * GiB))));
+        Assert.Matches("the restore needs 6 GiB", Reported(Sized(plan, new(1, 3 * GiB))));
     }
 
     [Fact]
@@ -196,9 +196,9 @@ public sealed class MovePlanTests
         var unsaved = gone with { Saved = new HashSet<string>() };
 
         Assert.Equal(["shop"], gone.Expired);
-        Assert.Empty(Told(gone));
+        Assert.Empty(Reported(gone));
         Assert.Empty(unsaved.Expired);
-        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Told(unsaved));
+        Assert.Matches("^shop: it is no longer on the old cluster .*this cluster has the only copy", Reported(unsaved));
         Assert.Empty((gone with { Old = Old([], Shard) }).Expired);
         Assert.Empty((gone with { Request = All with { Except = ["shop"] } }).Expired);
         Assert.Empty(Moved(gone, source: null).Expired);
@@ -221,9 +221,9 @@ public sealed class MovePlanTests
         var closed = Plan("shop", "books") with { Old = Old(new() { [Closed] = "true" }, Shard, "books") };
 
         Assert.Equal(["books"], closed.Indices);
-        Assert.Empty(Told(closed));
-        Assert.Matches("^shop: it has been closed on the old cluster", Told(Moved(closed)));
-        Assert.Empty(Told(Plan("books") with { Old = Old([], Shard, "books"), Request = Last with { Except = ["shop"] } }));
+        Assert.Empty(Reported(closed));
+        Assert.Matches("^shop: it has been closed on the old cluster", Reported(Moved(closed)));
+        Assert.Empty(Reported(Plan("books") with { Old = Old([], Shard, "books"), Request = Last with { Except = ["shop"] } }));
     }
 
     [Theory]
@@ -234,7 +234,7 @@ public sealed class MovePlanTests
     {
         var old = Old([], Shard) with { Primaries = Primaries(Shard, Shard with { Index = index }) };
 
-        Assert.Matches(expected, Told(Moved(Plan("shop")) with { Old = old, Request = Last with { Except = ["left-out"] } }));
+        Assert.Matches(expected, Reported(Moved(Plan("shop")) with { Old = old, Request = Last with { Except = ["left-out"] } }));
     }
 
     [Theory]
@@ -245,7 +245,7 @@ public sealed class MovePlanTests
     {
         var old = Old(new() { [OldState.Created] = created }, Shard, "books");
 
-        Assert.Matches(expected, Told(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
+        Assert.Matches(expected, Reported(Plan("books") with { Old = old, Request = All with { IsLast = isLast } }));
     }
 
     [Theory]
@@ -255,8 +255,8 @@ public sealed class MovePlanTests
     {
         var plan = Plan("shop") with { Old = Old(new() { [OldState.Created] = created }, Shard), Request = Last };
 
-        Assert.Matches(atFirst, Told(plan));
-        Assert.Matches(withANamesake, Told(With(Moved(plan), OfThisSnapshot)));
+        Assert.Matches(atFirst, Reported(plan));
+        Assert.Matches(withANamesake, Reported(With(Moved(plan), OfThisSnapshot)));
     }
 
     [Fact]
@@ -264,9 +264,9 @@ public sealed class MovePlanTests
     {
         var lagging = With(Moved(Plan("shop")), OfThisSnapshot) with { Old = Old([], Shard with { LastWrite = 10 }) };
 
-        Assert.Empty(Told(lagging));
-        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Told(lagging with { Request = Last }));
-        Assert.Matches("a different index of that name", Told(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
+        Assert.Empty(Reported(lagging));
+        Assert.Matches("has had 10 writes here, but 11 writes on the old cluster", Reported(lagging with { Request = Last }));
+        Assert.Matches("a different index of that name", Reported(lagging with { Old = Old(new() { [OldState.Created] = "1" }, Shard) }));
     }
 
     [Fact]
@@ -293,7 +293,7 @@ public sealed class MovePlanTests
     [InlineData(0, false)]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public void Copy_OfOneShard_IsMadeAnewOnlyForASnapshotThatTellsAnotherNumber(int shards, bool expected) =>
+    public void Copy_OfOneShard_IsRecreatedOnlyForASnapshotWithADifferentShardCount(int shards, bool expected) =>
         Assert.Equal(expected, Sized(Moved(Plan("shop")), new(shards, GiB)).HasOtherShards("shop"));
 
     [Theory]
@@ -346,10 +346,10 @@ public sealed class MovePlanTests
     [InlineData(0)]
     [InlineData(2)]
     public void Proof_WithoutTheSizeOfEachShard_ComparesNoSizes(int savedShards) =>
-        Assert.Null(MoveProof.AgainstSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
+        Assert.Null(MoveProof.CompareWithSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
 
     [Fact]
-    public void Proof_OfAnIndex_NeedsAnAnswerOfEachShardOnBothSides()
+    public void Proof_OfAnIndex_NeedsAResponseFromEachShardOnBothSides()
     {
         var copy = Moved(Plan("shop")).Site.Indices["shop"];
         var second = Shard with { Shard = 1 };
@@ -361,10 +361,10 @@ public sealed class MovePlanTests
         Assert.Matches("does not respond on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
         Assert.Matches("a different index of that name", Against(wider, Shard));
 
-        string? Against(OldState? old, params ShardFacts[] here) => MoveProof.AgainstOld(copy, Primaries(here), old)?.What;
+        string? Against(OldState? old, params ShardFacts[] here) => MoveProof.CompareWithOld(copy, Primaries(here), old)?.What;
     }
 
-    private static string Told(MovePlan plan) =>
+    private static string Reported(MovePlan plan) =>
         string.Join('\n', ObstaclesOf(plan).Select(obstacle => $"{obstacle.Index}: {obstacle.What}; {obstacle.Remedy}"));
 
     private static List<Obstacle> ObstaclesOf(MovePlan plan) =>

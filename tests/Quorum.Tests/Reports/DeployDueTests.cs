@@ -19,9 +19,10 @@ public sealed class DeployDueTests : IDisposable
     public void Output_AlsoOfAFailedRun_IsTrueOnlyWhenDeployRenewsWhatIsDue(bool byDeploy, int dueInDays, string expected)
     {
         var now = DateTimeOffset.UnixEpoch;
-        var ending = new Ending("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
+        var ending =
+            new ExpiringItem("kind", "it", now.AddDays(9), Advice.Deploy) { ByDeploy = byDeploy, DueFrom = now.AddDays(dueInDays) };
         var results = new RunResults();
-        results.Keep<EndingList>(new(now, [ending], Unread: []));
+        results.Keep<ExpiryList>(new(now, [ending], Unread: []));
         var github = GitHubActionsTests.Active(summary: "", _outputs, TextWriter.Null, new Redaction());
 
         new StepOutputs(github, results).Write(SampleReport.Of(failed: true));

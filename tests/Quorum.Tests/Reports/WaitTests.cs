@@ -19,7 +19,7 @@ public sealed class WaitTests
     private string[] Lines => _output.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
     [Fact]
-    public async Task Wait_InALog_SaysWhatForAndHowLongAgainAndAgain()
+    public async Task Wait_InALog_ReportsWhatForAndHowLongAgainAndAgain()
     {
         var wait = new Wait("the bastion's agent", TimeSpan.FromSeconds(80), Second, _clock);
 
@@ -58,11 +58,11 @@ public sealed class WaitTests
     }
 
     [Fact]
-    public async Task Looks_UntilTheLimit_BeginAtOnceAndGrowToTheLongestPause()
+    public async Task Polls_UntilTheLimit_BeginAtOnceAndGrowToTheLongestPause()
     {
         var wait = new Wait("a snapshot", 12 * Second, Wait.Growing(2 * Second, 4 * Second), _clock);
 
-        Assert.Equal([0, 2, 5, 9, 13], await wait.LooksAsync(default).Select(waited => waited.TotalSeconds).ToListAsync());
+        Assert.Equal([0, 2, 5, 9, 13], await wait.PollsAsync(default).Select(waited => waited.TotalSeconds).ToListAsync());
     }
 
     /// <summary>

@@ -41,7 +41,7 @@ public sealed class WorkflowInputsTests
     [InlineData("staging", "both", "")]
     [InlineData("staging", "staging", " -f only=staging")]
     [InlineData("production", "", "")]
-    public void Advice_AfterTheTimeRanOut_GoesOnWithTheSameCommit(string environment, string only, string input)
+    public void Advice_AfterTheTimeRanOut_ContinuesWithTheSameCommit(string environment, string only, string input)
     {
         _variables[WorkflowInputs.EnvironmentVariable] = environment;
         _variables[WorkflowInputs.OnlyVariable] = only;
@@ -52,7 +52,7 @@ public sealed class WorkflowInputsTests
     }
 
     [Fact]
-    public void Job_WithoutTheInputs_IsToldNone()
+    public void Job_WithoutTheInputs_GetsNoAdvice()
     {
         _variables.Remove(WorkflowInputs.EnvironmentVariable);
 

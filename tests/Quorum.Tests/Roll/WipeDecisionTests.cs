@@ -7,10 +7,10 @@ namespace Quorum.Tests.Roll;
 
 public sealed class WipeDecisionTests
 {
-    private static readonly Goal Present = Make.Goal(3, 1);
-    private static readonly WipeDecision Wipe = new(Present, 0);
+    private static readonly Goal Current = Make.Goal(3, 1);
+    private static readonly WipeDecision Wipe = new(Current, 0);
 
-    private static readonly Observation Out = Make.Calm(Present, cluster: seen => seen with
+    private static readonly Observation Out = Make.Calm(Current, cluster: seen => seen with
     {
         Joined = SlotSet.Of(1) | SlotSet.Of(2),
         Shards = [Make.Shard("logs", 0, 0, 1), Make.Shard("mounted", 0, 0) with { IsMounted = true }],
@@ -24,7 +24,7 @@ public sealed class WipeDecisionTests
     {
         Refused("could not be queried", Out with { Cluster = ClusterSnapshot.Unreachable(Make.Now, "silence", 3) });
         Refused("do not belong to the deployed cluster", Out with { Cluster = Out.Cluster with { ClusterUuid = "another" } });
-        Refused("working member", Out with { Cluster = Out.Cluster with { Joined = Present.All } });
+        Refused("working member", Out with { Cluster = Out.Cluster with { Joined = Current.All } });
         Refused("working member", Out, follows: "uuid-1");
         Refused("only copy of [one][0]", Out with { Cluster = Out.Cluster with { Shards = [Make.Shard("one", 0, 0)] } });
         Refused("needs an ECS service", Out with { Ecs = Out.Ecs.With(0, slot => slot with { Exists = false }) });
@@ -38,7 +38,7 @@ public sealed class WipeDecisionTests
     [InlineData(RollEnd.Halted, "8.17.2", 1, "8.17.2")]
     [InlineData(RollEnd.Halted, "8.18.0", 2, "8.18.0")]
     [InlineData(RollEnd.Completed, "8.17.2", 2, "8.18.0")]
-    public void Goal_AfterARoll_IsTheFormerRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newest, int revision, string version)
+    public void Goal_AfterARoll_IsThePreviousRevisionOnlyWhileNoNodeIsNewer(RollEnd end, string newest, int revision, string version)
     {
         var tried = Out.Ecs.With(0, slot => slot with { TaskDefinition = Make.Arn("es-a1", 2), Version = new(8, 18, 0) })
             .With(1, slot => slot with { Version = new(8, 17, 1) }).With(2, slot => slot with { Exists = false });

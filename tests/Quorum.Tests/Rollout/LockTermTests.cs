@@ -12,7 +12,7 @@ public sealed class LockTermTests
     [InlineData(68, false)]
     [InlineData(149, false)]
     [InlineData(-3600, false)]
-    public void Term_SecondsAfterItsHeartbeat_EndsWellBeforeTheLock(int seconds, bool holds)
+    public void Term_SecondsAfterItsHeartbeat_ExpiresWellBeforeTheLock(int seconds, bool holds)
     {
         var clock = new ManualClock();
         var term = new LockTerm(clock.Now, new LockPolicy(), clock);

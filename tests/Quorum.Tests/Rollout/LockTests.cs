@@ -20,12 +20,12 @@ public sealed class LockTests
     /// <summary>The versions of the lock's SSM parameter. A version that SSM has discarded is null.</summary>
     private readonly List<string?> _versions = [];
 
-    private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Answer), "/quorum/test"));
+    private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Respond), "/quorum/test"));
 
     private RollLock Lock => new(_cluster, Ann, _cluster, Policy.Default, _cluster);
 
     [Fact]
-    public async Task Acquire_RepeatedAfterALostAnswer_HoldsTheLock()
+    public async Task Acquire_RepeatedAfterALostResponse_HoldsTheLock()
     {
         await Stored.AcquireAsync(Ann, Make.Now, Expiry, default);
 
@@ -92,7 +92,7 @@ public sealed class LockTests
     }
 
     [Fact]
-    public async Task Take_BehindASilentHolder_SaysOnceWhomItWaitsFor()
+    public async Task Take_BehindASilentHolder_ReportsOnceWhomItWaitsFor()
     {
         var awaited = new List<string>();
         _cluster.Before = _ => _cluster.Holder = _cluster.Now < Make.Now + Expiry ? new(false, "Bob", Make.Now) : null;
@@ -116,7 +116,7 @@ public sealed class LockTests
     }
 
     [Fact]
-    public async Task Call_AfterASleepInWhichAnotherRunTookTheLock_IsRefusedAndEndsTheRun()
+    public async Task Call_AfterASleepInWhichAnotherRunTookTheLock_IsRefusedAndStopsTheRun()
     {
         string? lostTo = null;
         var held = new RollLock(_cluster, Ann, _cluster, Policy.Default, _cluster) { WhenLost = holder => lostTo = holder };
@@ -171,11 +171,11 @@ public sealed class LockTests
 
         object AnswerAfterBob(object request)
         {
-            if (request is not PutParameterRequest put || _versions.Count > earlierVersions) return Answer(request);
+            if (request is not PutParameterRequest put || _versions.Count > earlierVersions) return Respond(request);
 
             _versions.Add(HeldBy("Bob", follows: earlierVersions));
             return put.Overwrite == true
-                ? Answer(request)
+                ? Respond(request)
                 : throw new ParameterAlreadyExistsException("it exists") { StatusCode = HttpStatusCode.BadRequest };
         }
     }
@@ -183,7 +183,7 @@ public sealed class LockTests
     private static string HeldBy(string name, int follows = 0, string host = "elsewhere") =>
         JsonSerializer.Serialize(new { name, token = name, heartbeat = Make.Now, host, process = 99999999, follows });
 
-    private object Answer(object request)
+    private object Respond(object request)
     {
         if (request is PutParameterRequest put)
         {

@@ -6,7 +6,7 @@ namespace Quorum.Tests.Rollout;
 /// <summary>Tests which responses Quorum trusts when nodes disagree.</summary>
 public sealed class OneViewTests
 {
-    private static readonly Dictionary<string, NodeAnswer> Kinds = new()
+    private static readonly Dictionary<string, NodeResponse> Kinds = new()
     {
         ["member"] = new(0, "ours", HasMaster: true, Knows: 2),
         ["leaderless"] = new(0, "ours", Knows: 3),
@@ -41,8 +41,8 @@ public sealed class OneViewTests
     [InlineData("ours", null, 2, "there is no elected master")]
     [InlineData("ours", "a", 2, "the cluster's responses disagree: the elected master is not in the list of nodes")]
     [InlineData("ours", "b", 3, "the cluster's responses disagree on the number of nodes: 2 and 3")]
-    public void Answers_OfSeveralRequests_AreAnObservationOnlyWhenTheyAgree(string? uuid, string? master, int count, string? why) =>
-        Assert.Equal(why, new ClusterAnswers(["ours", uuid], master, ["b", "c"], [2, count]).Disagreement);
+    public void Responses_OfSeveralRequests_AreAnObservationOnlyWhenTheyAgree(string? uuid, string? master, int count, string? why) =>
+        Assert.Equal(why, new ClusterResponses(["ours", uuid], master, ["b", "c"], [2, count]).Disagreement);
 
     [Theory]
     [InlineData("uuid-1", false)]

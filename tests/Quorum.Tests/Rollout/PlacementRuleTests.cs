@@ -46,7 +46,7 @@ public sealed class PlacementRuleTests
         "index.routing.allocation.include._tier_preference");
 
     [Fact]
-    public void Roll_PreferredTierHasNoNode_GoesOnInTheNext() =>
+    public void Roll_PreferredTierHasNoNode_ContinuesInTheNext() =>
         AssertHalts(Decide([OnA1AndC2 with { Tiers = [SlotRoles.Cold, SlotRoles.Hot] }]), why: null, "");
 
     [Theory]
@@ -90,7 +90,7 @@ public sealed class PlacementRuleTests
     [Theory]
     [InlineData(new[] { 5 })]
     [InlineData(new[] { 0, 1, 2, 3, 4, 5, ClusterSnapshot.Nowhere })]
-    public void Filter_OfASolePrimaryOrOfMoreCopiesThanSlots_IsNotInTheWay(int[] slots)
+    public void Filter_OfASolePrimaryOrOfMoreCopiesThanSlots_DoesNotBlock(int[] slots)
     {
         var nobody = AllocationFilter.Of(["index.routing.allocation.require._name=nobody"]);
 
@@ -98,7 +98,7 @@ public sealed class PlacementRuleTests
     }
 
     [Fact]
-    public void Filter_WhileASlotNeedsItsRestartToTakeACopy_IsNotInTheWay()
+    public void Filter_WhileASlotNeedsItsRestartToTakeACopy_DoesNotBlock()
     {
         var shard = OnA1AndC2 with { Filter = OnlyA1, Failure = new(SlotSet.Of(3), "no such file") };
 
@@ -108,7 +108,7 @@ public sealed class PlacementRuleTests
     [Theory]
     [InlineData(0, null)]
     [InlineData(5, "logs")]
-    public void Filter_ThatBarsOneOfTwoCopies_IsOnlyInTheWayOfThatCopysSlot(int restarting, string? index) =>
+    public void Filter_ThatBarsOneOfTwoCopies_BlocksOnlyThatCopysSlot(int restarting, string? index) =>
         Assert.Equal(index, PlacementRules.Find(View(OnA1AndC2 with { Filter = OnlyA1 }), SlotSet.Of(restarting))?.Index);
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class PlacementRuleTests
     }
 
     [Fact]
-    public void Filter_OnTheWayBack_IsNotInTheWay() =>
+    public void Filter_InARollback_DoesNotBlock() =>
         Assert.Null(View(OnA1AndC2 with { Filter = OnlyA1 }, seen => seen with { Record = seen.Record.TurnBack("failed") }).CannotReturn);
 
     [Theory]

@@ -22,11 +22,11 @@ public sealed class ReportedRolesTests
     }
 
     [Fact]
-    public void Slot_BackWithFewerTiers_GoesOn() =>
+    public void Slot_BackWithFewerTiers_Continues() =>
         Assert.Equal(DecisionKind.CloseSet, Decider.Decide(BackAs(SlotRoles.Master | DataOnly), Goal, Make.Quick).Kind);
 
     [Fact]
-    public void Slot_BackWithOtherRolesOnTheWayBack_IsNotHeldToThePlan()
+    public void Slot_BackWithOtherRolesInARollback_IsNotComparedWithThePlan()
     {
         var seen = BackAs(DataOnly);
         var back = seen with { Record = seen.Record with { Direction = RollDirection.Back } };

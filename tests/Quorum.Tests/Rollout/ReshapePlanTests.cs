@@ -92,7 +92,7 @@ public sealed class ReshapePlanTests
     }
 
     [Fact]
-    public void Plan_SeveralProblems_TellsAllAtOnce()
+    public void Plan_SeveralProblems_ReportsAllAtOnce()
     {
         var cluster = new Reshaped("*1:mh> a2:mw b2:w>", "8.18.1").Shard("a1 b1").Shard("a2 b2", 90, SlotRoles.Warm).Excluded("old");
 

@@ -132,7 +132,7 @@ public sealed class ReshapeSituationTests
     [InlineData("a2 b1", "draining", false)]
     [InlineData("a2 -", "green", false)]
     [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
-    public void Drain_AfterAHalt_StaysIfItCanEnd(string copies, string reason, bool stays)
+    public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool stays)
     {
         var cleaning = Tidying.AfterAHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
 
@@ -149,7 +149,7 @@ public sealed class ReshapeSituationTests
     [InlineData(false, "a1 b2>a2", "a2 b2", "a2 b2>c2")]
     public void Files_OfADrainedShard_MayBeLeftUntilItWasSeenAtRest(bool mayBeLeft, params string[] looks)
     {
-        var files = new LeftFiles(LosesData.Slots("a1"));
+        var files = new LeftoverShardFiles(LosesData.Slots("a1"));
 
         var found = looks.Select(look => look.Split('>'))
             .Select(look => files.Note(LosesData.Shard(look[0], movesTo: look.ElementAtOrDefault(1)).Cluster))
@@ -178,7 +178,7 @@ public sealed class ReshapeSituationTests
     }
 
     [Fact]
-    public void Drain_WhereNoRecordCanBeMade_UsesOnlyTheFilter()
+    public void Drain_WhereNoRecordCanBeCreated_UsesOnlyTheFilter()
     {
         var slot = Shrinks.Slots("a2");
 

@@ -64,7 +64,7 @@ internal sealed record Reshaped
             HasRolled = HasRolled,
             HasRevived = HasRevived,
             HasPassedRefusals = HasPassedRefusals,
-            WithLeftFiles = new LeftFiles(Shape.Staying - Shape.Goal.Data).Note(Cluster),
+            WithLeftFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Note(Cluster),
         };
 
     public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);

@@ -19,7 +19,7 @@ public sealed class DeployedCommitTests : IDisposable
         Commit(Ours, "second");
     }
 
-    private MainBranch AtADesk => new("main", Ours, _ => null);
+    private MainBranch OnAWorkstation => new("main", Ours, _ => null);
 
     private string Ours => _folder["ours"];
 
@@ -67,7 +67,7 @@ public sealed class DeployedCommitTests : IDisposable
 
         Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
         Assert.Contains("without git", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
-        Assert.Null(DeployedCommit.Of(_folder.Path, AtADesk));
+        Assert.Null(DeployedCommit.Of(_folder.Path, OnAWorkstation));
     }
 
     [Fact]
@@ -125,7 +125,7 @@ public sealed class DeployedCommitTests : IDisposable
     }
 
     [Fact]
-    public void Checkout_ShallowAndOlder_IsToldThatItIsOlder()
+    public void Checkout_ShallowAndOlder_IsReportedAsOlder()
     {
         Clone("--depth", "1");
 
@@ -191,7 +191,7 @@ public sealed class DeployedCommitTests : IDisposable
     }
 
     [Fact]
-    public void Desk_ThatHasNotFetchedANewerCommit_IsToldThatItIsOlder() =>
+    public void Workstation_ThatHasNotFetchedANewerCommit_IsReportedAsOlder() =>
         Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Ours), StringComparison.Ordinal);
 
     private static string? WhyUnknown(DeployedCommit deployed, string root) =>
@@ -203,7 +203,7 @@ public sealed class DeployedCommitTests : IDisposable
         folder, "-c", "user.name=Test", "-c", "user.email=test@example.com",
         "commit", "--quiet", "--no-gpg-sign", "--allow-empty", "--message", subject);
 
-    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, AtADesk)}")!;
+    private DeployedCommit Deploy() => DeployedCommit.Parse($"{DeployedCommit.Of(Ours, OnAWorkstation)}")!;
 
     private void Clone(params string[] options) =>
         Run(_folder.Path, ["clone", "--quiet", "--no-local", .. options, "ours", "theirs"]);

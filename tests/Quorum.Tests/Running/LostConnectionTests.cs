@@ -31,7 +31,7 @@ public sealed class LostConnectionTests
 
     [Theory]
     [MemberData(nameof(Gone))]
-    public void NobodyAnswers_OnTheEmbeddedAws_NamesItsLogAndTheCommandThatGoesOn(Exception error)
+    public void NoResponse_OnTheEmbeddedAws_NamesItsLogAndTheCommandThatResumes(Exception error)
     {
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
         Assert.Equal($"The connection was lost: {error.Message}", told.Message);
@@ -41,7 +41,7 @@ public sealed class LostConnectionTests
     }
 
     [Fact]
-    public void NobodyAnswers_OnAnAccount_NamesNetworkAndCredentials()
+    public void NoResponse_OnAnAccount_NamesNetworkAndCredentials()
     {
         var told = Assert.IsType<StageException>(
             LostConnection.Explain(
@@ -59,7 +59,7 @@ public sealed class LostConnectionTests
 
     [Theory]
     [MemberData(nameof(No))]
-    public void Refused_SaysWhereToSeeWhichRight(Exception error)
+    public void Refused_ShowsHowToFindTheMissingPermission(Exception error)
     {
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
         Assert.Contains("AWS refused a call", told.Message);
@@ -67,7 +67,7 @@ public sealed class LostConnectionTests
     }
 
     [Fact]
-    public void WrongPassword_NamesTheCommandThatMakesNewOnes()
+    public void WrongPassword_NamesTheCommandThatCreatesNewOnes()
     {
         var error = new ElasticsearchException(
             "GET /", new Uri("https://es-a1:9200"), HttpStatusCode.Unauthorized, "security_exception", "unable to authenticate user");
@@ -107,7 +107,7 @@ public sealed class LostConnectionTests
     [InlineData("none for a call", true, "make the job assume its role")]
     [InlineData("none for the check of the account", true, "make the job assume its role")]
     [InlineData("none for the check of the account", false, "log in")]
-    public void Credentials_ThatEndOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
+    public void Credentials_ThatExpireOrAreMissing_GetAdviceThatFitsWhereTheBuildRuns(string where, bool isJob, string advice)
     {
         const string expired = "ExpiredTokenException: The security token included in the request is expired";
         var none = new NoCredentialsException(new AmazonClientException("Failed to resolve AWS credentials."));
@@ -144,7 +144,7 @@ public sealed class LostConnectionTests
     }
 
     [Fact]
-    public void Rights_AreOnlyAdvisedWhenTheServiceSaidNo()
+    public void Permissions_AreOnlyAdvisedWhenTheServiceRefused()
     {
         Assert.Contains("ssm:GetParameter", AwsFailures.WayOut(new RefusedPortException("AccessDeniedException"), "ssm:GetParameter"));
         Assert.DoesNotContain("ssm:GetParameter", AwsFailures.WayOut(new TransientPortException("Connection refused"), "ssm:GetParameter"));

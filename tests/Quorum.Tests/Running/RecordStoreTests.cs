@@ -20,8 +20,8 @@ public sealed class RecordStoreTests
         [RecordName.Stack] = (
             """{"home":{"stack":"prod","backend":""},"runs":[]}""",
             text => RecordStore.Parse<StackRecord>(text, JsonFormats.Strict) is not null),
-        [RecordName.Mend] = (
-            $"{new MendRecord("uuid", [new("books", "first", [0])])}", text => MendRecord.Parse(text, "uuid").Open.Any()),
+        [RecordName.Repair] = (
+            $"{new RepairRecord("uuid", [new("books", "first", [0])])}", text => RepairRecord.Parse(text, "uuid").Open.Any()),
         [RecordName.Restore] = ("""{"Request":"uuid","Snapshot":"first","Indices":[]}""", text => RestoreRecord.Parse(text) is not null),
         [RecordName.UnderWay] = (WorkText.Write([]), text => WorkText.Read(text) is not null),
     };

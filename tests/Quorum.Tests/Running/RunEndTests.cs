@@ -32,16 +32,16 @@ public sealed class RunEndTests
     [InlineData("-1")]
     [InlineData("99999999999999999999")]
     public void JobsEnd_ThatIsNoTime_IsRefused(string job) =>
-        Assert.Contains(RunEnd.JobVariable, Assert.Throws<StageException>(() => Read(job, credentials: null)).Message);
+        Assert.Contains(RunDeadline.JobVariable, Assert.Throws<StageException>(() => Read(job, credentials: null)).Message);
 
-    private static RunEnd? Read(string? job, string? credentials, string? token = "token", bool usesAws = true)
+    private static RunDeadline? Read(string? job, string? credentials, string? token = "token", bool usesAws = true)
     {
         var variables = new Dictionary<string, string?>
         {
-            [RunEnd.JobVariable] = job,
-            [RunEnd.CredentialsVariable] = credentials,
+            [RunDeadline.JobVariable] = job,
+            [RunDeadline.CredentialsVariable] = credentials,
             ["AWS_SESSION_TOKEN"] = token,
         };
-        return RunEnd.Read(variables.GetValueOrDefault, usesAws);
+        return RunDeadline.Read(variables.GetValueOrDefault, usesAws);
     }
 }

@@ -39,7 +39,7 @@ public sealed class UnderWayTests
             var kept = WorkText.Fit(works);
             var text = WorkText.Write(kept);
 
-            Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MostBytes);
+            Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MaxBytes);
             Assert.DoesNotContain("{{", text, StringComparison.Ordinal);
             Assert.Equal(works[0].Since, kept[0].Since);
             Assert.Equal(kept.Select(work => $"{work.Finish}"), WorkText.Read(text)!.Select(work => $"{work.Finish}"));
@@ -122,7 +122,7 @@ public sealed class UnderWayTests
             RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
         ];
 
-        Assert.DoesNotContain(rescues, rescue => AllWorks.Meet(rescue.Finish, Work(earlier)) == Meeting.Waits);
+        Assert.DoesNotContain(rescues, rescue => UnfinishedWorkRules.HandlingOf(rescue.Finish, Work(earlier)) == WorkHandling.Waits);
     }
 
     [Theory]

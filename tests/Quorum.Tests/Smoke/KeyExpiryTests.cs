@@ -24,7 +24,7 @@ public sealed class KeyExpiryTests
 
         var now = Made.AddDays(day);
 
-        var endings = KeyEndings.Of([new("shop-a", [], metadata)], [key], now);
+        var endings = KeyExpiries.Of([new("shop-a", [], metadata)], [key], now);
 
         var warning = endings.SingleOrDefault(ending => ending.IsDue(now))?.Describe(now);
         if (words is null) Assert.Null(warning);

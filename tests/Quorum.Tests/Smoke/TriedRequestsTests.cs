@@ -8,7 +8,7 @@ namespace Quorum.Tests.Smoke;
 public sealed class TriedRequestsTests
 {
     [Fact]
-    public void Writer_WhoseWriteWasStoredButGot409_TellsThatApartFromOtherFailures()
+    public void Writer_WhoseWriteWasStoredButGot409_DistinguishesThatFromOtherFailures()
     {
         using var http = new HttpClient();
         var node = new Uri("http://127.0.0.1:1");

@@ -30,14 +30,14 @@ public sealed class RestorePlanTests
     [InlineData(Logs, "x-", $"x-{Logs}", Logs)]
     [InlineData(null, "x-", $".ds-x-logs-2027.01.31-000002 x-books x-{Shrunk}", "logs books")]
     [InlineData("quorum-proof-1", null, "quorum-proof-1", "quorum-proof-1")]
-    public void Plan_OfARequest_NamesWhatElasticsearchWillMake(string? indices, string? prefix, string made, string ordered)
+    public void Plan_OfARequest_NamesWhatElasticsearchWillCreate(string? indices, string? prefix, string made, string ordered)
     {
         var plan = new RestorePlan(RestoreRequest.Read(indices: indices, prefix: prefix), Taken, Site());
         Assert.Equal((made, ordered), (string.Join(' ', plan.Indices.Select(index => index.As)), string.Join(' ', plan.Order.Names)));
     }
 
     [Fact]
-    public void WholeCluster_IntoANewOne_SkipsSecurityAndItsOwnHiddenIndicesAndSaysSo()
+    public void FullRestore_IntoANewOne_SkipsSecurityAndItsOwnHiddenIndicesAndReportsIt()
     {
         var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(has: ".alerts ilm-history-7"));
         Assert.Equal(["kibana", "global-state"], plan.Features);
@@ -45,14 +45,14 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
-    public void WholeCluster_WithAHiddenDataStream_LeavesThatOut()
+    public void FullRestore_WithAHiddenDataStream_LeavesThatOut()
     {
         var taken = Taken with { Indices = ["books", ".ds-.events-2027.01.31-000001"], DataStreams = [".events"] };
         Assert.Equal(["books"], new RestorePlan(RestoreRequest.Read(), taken, Site()).Order.Names);
     }
 
     [Fact]
-    public void WholeCluster_Resumed_GoesOnBesideWhatItHasRestoredAndStillProvesThat()
+    public void FullRestore_Resumed_ContinuesBesideWhatItHasRestoredAndStillProvesThat()
     {
         var plan = new RestorePlan(RestoreRequest.Read(), Taken, Site(".alerts books"), resumes: true);
         Assert.Equal(["logs"], plan.Order.Names);
@@ -74,7 +74,7 @@ public sealed class RestorePlanTests
         Assert.Contains(why, Refusal(RestoreRequest.Read(indices: indices), Taken, Site(has, version, role, room)));
 
     [Fact]
-    public void Plan_WithSeveralObstacles_TellsAll()
+    public void Plan_WithSeveralObstacles_ReportsAll()
     {
         var partial = Taken with { State = "PARTIAL", Failures = [new("books")] };
         var told = Refusal(RestoreRequest.Read(indices: "books", features: "fleet"), partial, Site("books"));
@@ -82,7 +82,7 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
-    public void Resumed_IndexThatAClientMadeMeanwhile_IsNotTakenForTheRestoredOne()
+    public void Resumed_IndexThatAClientCreatedMeanwhile_IsNotTakenForTheRestoredOne()
     {
         var request = RestoreRequest.Read(indices: "books");
         Assert.Empty(new RestorePlan(request, Taken, Site("books", created: Ended - 1), resumes: true).Pending);
@@ -100,7 +100,7 @@ public sealed class RestorePlanTests
     }
 
     [Fact]
-    public void Snapshot_ThatIsNamedAndHasFailed_IsRefusedAndNoOtherStandsIn()
+    public void Snapshot_ThatIsNamedAndHasFailed_IsRefusedAndNoOtherIsUsed()
     {
         var request = RestoreRequest.Read("nightly", "books");
         var chosen = RestoreSelection.Choose([Taken with { State = "FAILED" }, Taken with { Snapshot = "nightly-2" }], request, default);
@@ -156,14 +156,14 @@ public sealed class RestorePlanTests
     [Theory]
     [InlineData("books", "nightly")]
     [InlineData("logs", "partial")]
-    public void Snapshot_Partial_IsChosenForWhatItHoldsWhole(string index, string chosen)
+    public void Snapshot_Partial_IsChosenForWhatItHoldsCompletely(string index, string chosen)
     {
         var partial = Taken with { Snapshot = "partial", State = "PARTIAL", StartTimeInMillis = 1, Failures = [new("books")] };
         Assert.Equal(chosen, RestoreSelection.Choose([Taken, partial], RestoreRequest.Read(indices: index), new(8, 17, 2)).Snapshot);
     }
 
     [Fact]
-    public void Request_WithBadValues_TellsAll() =>
+    public void Request_WithBadValues_ReportsAll() =>
         Assert.Equal(6, Assert.Throws<InputException>(() => RestoreRequest.Read("_all", "", "a b", "$1", "../")).Problems.Count);
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class SnapshotChoiceTests
     }
 
     [Fact]
-    public void WholeCluster_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
+    public void FullRestore_AfterAnyHistory_ComesFromASnapshotThatLacksNothingOfTheLastOwnOne() => Check(history =>
     {
         var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
         if (own is null) throw new NoCaseException();
@@ -52,7 +52,7 @@ public sealed class SnapshotChoiceTests
     });
 
     [Fact]
-    public void Pattern_AfterAnyHistory_MeansAtLeastTheLastWholeSnapshot() => Check(history =>
+    public void Pattern_AfterAnyHistory_MeansAtLeastTheLastCompleteSnapshot() => Check(history =>
     {
         var own = history.Taken.FindLast(each => each.IsOwnWhole && each.Holds.Count > 0);
         if (own is null) throw new NoCaseException();
@@ -64,7 +64,7 @@ public sealed class SnapshotChoiceTests
     [Fact]
     public void Age_AfterAnyHistory_IsThatOfASnapshotWithEverything() => Check(history =>
     {
-        var newest = WholeSnapshots.Newest(history.Taken.Select(each => each.Info), history.Live.Select(IndexOf));
+        var newest = FullSnapshots.Newest(history.Taken.Select(each => each.Info), history.Live.Select(IndexOf));
 
         var expected = history.Taken.FindLast(each => each.IsOwnWhole || HasAllOfToday(each));
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
@@ -76,7 +76,7 @@ public sealed class SnapshotChoiceTests
     });
 
     [Fact]
-    public void WholeCluster_WithOnlyPartsAndAnEmptyFirstSnapshot_IsRefusedWithTheWayToTheData()
+    public void FullRestore_WithOnlyPartsAndAnEmptyFirstSnapshot_IsRefusedWithTheNextStep()
     {
         SnapshotContent[] all = [Take(Kind.Manual, 1, []).Content, Take(Kind.TeamsPart, 2, ["orders"]).Content];
 
@@ -87,7 +87,7 @@ public sealed class SnapshotChoiceTests
     }
 
     [Fact]
-    public void WholeCluster_FromAPartThatIsNamed_SaysSo()
+    public void FullRestore_FromAPartThatIsNamed_ReportsIt()
     {
         var part = Take(Kind.TeamsPart, 2, ["orders"]).Content;
         var choice = SnapshotChoice.For([part], RestoreRequest.Read(part.Snapshot), Version);
@@ -139,22 +139,22 @@ public sealed class SnapshotChoiceTests
     [InlineData("Nightly 1 orders, TeamsPart 2 orders", "have more recent data for orders")]
     [InlineData("TeamsWhole 1 orders", "check that this plan lists every index you need")]
     [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
-    public void WholeCluster_FromASnapshotThatMayLackSomething_SaysSo(string history, string? note)
+    public void FullRestore_FromASnapshotThatMayLackSomething_ReportsIt(string history, string? note)
     {
         var lines = SnapshotChoice.For(Snapshots(history), RestoreRequest.Read(), Version).Lines;
         Assert.EndsWith(note ?? "no note", lines.FirstOrDefault() ?? "no note");
     }
 
     [Fact]
-    public void Snapshot_ByHandThatLacksWhatTheOneBeforeHeld_IsNotWhole()
+    public void Snapshot_ByHandThatLacksWhatTheOneBeforeHeld_IsNotComplete()
     {
         var all = Snapshots("TeamsWhole 1 films+orders, TeamsWhole 2 orders").ConvertAll(each => each with { Metadata = null });
-        Assert.False(WholeSnapshots.IsWhole(all[1], all));
+        Assert.False(FullSnapshots.IsFull(all[1], all));
     }
 
     [Fact]
     public void Age_OfAClusterWithoutData_IsNotThatOfASnapshotOfNothing() =>
-        Assert.Null(WholeSnapshots.Newest([Take(Kind.Empty, 1, []).Info], []));
+        Assert.Null(FullSnapshots.Newest([Take(Kind.Empty, 1, []).Info], []));
 
     [Fact]
     public void Snapshot_NamedInFull_IsTakenThoughANewerOneBeginsWithThatName()
@@ -188,7 +188,7 @@ public sealed class SnapshotChoiceTests
         var cases = 0;
         for (var seed = 0; seed < Seeds; seed++)
         {
-            var history = Play(new Random(seed));
+            var history = Run(new Random(seed));
             var broken = Record.Exception(() => law(history));
             if (broken is NoCaseException) continue;
 
@@ -199,7 +199,7 @@ public sealed class SnapshotChoiceTests
         Assert.True(cases > Seeds / 2, $"the property applied to only {cases} of {Seeds} histories");
     }
 
-    private static History Play(Random random)
+    private static History Run(Random random)
     {
         var history = new History([], ["orders"]);
         for (var hour = 1; hour <= 8; hour++)

@@ -32,7 +32,7 @@ public sealed class AccountFitTests
     [InlineData("AmazonProvidedDNS", false)]
     [InlineData("10.7.0.2, 169.254.169.253", false)]
     [InlineData("10.1.1.1,AmazonProvidedDNS", true)]
-    public async Task Vpc_WithDnsServersOfItsOwn_IsRefusedUntilTheyAreSaidToForward(string servers, bool isRefused)
+    public async Task Vpc_WithDnsServersOfItsOwn_IsRefusedUntilTheyAreConfirmedToForward(string servers, bool isRefused)
     {
         _servers = servers;
 
@@ -53,7 +53,7 @@ public sealed class AccountFitTests
     }
 
     [Fact]
-    public async Task Policy_ThatARefusalPrints_PassesWholeAndIsRefusedWithoutAnyOneAction()
+    public async Task Policy_ThatARefusalPrints_PassesUnchangedAndIsRefusedWithoutAnyOneAction()
     {
         var refusal = await RefusalAsync($"kmsKey={Key}");
         var printed = JsonNode.Parse(refusal[refusal.IndexOf('{')..(refusal.LastIndexOf('}') + 1)])!;
@@ -126,7 +126,7 @@ public sealed class AccountFitTests
     }
 
     [Fact]
-    public async Task Misfits_OfANewCluster_AreToldAtOnceAndStopNoClusterThatRuns()
+    public async Task Misfits_OfANewCluster_AreReportedAtOnceAndStopNoClusterThatRuns()
     {
         _vpc.OwnerId = "222222222222";
 
@@ -172,10 +172,10 @@ public sealed class AccountFitTests
     private object Ec2(object request)
     {
         Assert.Empty(ApiModel.Of("ec2").Problems((AmazonWebServiceRequest)request));
-        return AnswerTo(request);
+        return ResponseTo(request);
     }
 
-    private object AnswerTo(object request) => request switch
+    private object ResponseTo(object request) => request switch
     {
         DescribeVpcsRequest => new DescribeVpcsResponse { Vpcs = [_vpc] },
         DescribeImagesRequest => new DescribeImagesResponse { Images = _images },

@@ -38,7 +38,7 @@ public sealed class AddressQuotaTests
     }
 
     [Fact]
-    public async Task Require_WithoutTheRightToLook_GoesOnAndSaysSo()
+    public async Task Require_WithoutReadPermission_ContinuesAndReportsIt()
     {
         await RequireAsync(3, _ => throw new AmazonEC2Exception("not authorized") { StatusCode = System.Net.HttpStatusCode.Forbidden });
         Assert.Equal("not checked", Assert.Single(_told).State);

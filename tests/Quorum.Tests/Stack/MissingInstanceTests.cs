@@ -16,7 +16,7 @@ public sealed class MissingInstanceTests
     public async Task Request_ComparedWithAwssModel_Fits()
     {
         var model = ApiModel.Of("autoscaling");
-        using var aws = new AutoScaling(HttpStatusCode.OK, Answer());
+        using var aws = new AutoScaling(HttpStatusCode.OK, Response());
 
         await aws.ReadAsync();
 
@@ -31,10 +31,10 @@ public sealed class MissingInstanceTests
     }
 
     [Fact]
-    public async Task Answer_OfAwssOwnExample_IsRead()
+    public async Task Response_OfAwssOwnExample_IsRead()
     {
         var example = ApiModel.Example("autoscaling", Operation)["output"]!["Activities"]![0]!.AsObject();
-        using var aws = new AutoScaling(HttpStatusCode.OK, Answer([.. example.Select(member => (member.Key, $"{member.Value}"))]));
+        using var aws = new AutoScaling(HttpStatusCode.OK, Response([.. example.Select(member => (member.Key, $"{member.Value}"))]));
 
         var missing = await aws.ReadAsync();
 
@@ -45,15 +45,15 @@ public sealed class MissingInstanceTests
     [InlineData("You have requested more vCPU capacity than your current vCPU limit of 5 allows", "L-1216C47A")]
     [InlineData("The specified instance type is not eligible for Free Tier", "paid plan")]
     [InlineData("We currently do not have sufficient m6i.large capacity", "run again")]
-    public async Task Launch_ThatEc2Refused_IsToldOnceWithItsWayOut(string reason, string firstStep)
+    public async Task Launch_ThatEc2Refused_IsReportedOnceWithItsNextStep(string reason, string firstStep)
     {
-        using var aws = new AutoScaling(HttpStatusCode.OK, Answer(("StatusCode", "Failed"), ("StatusMessage", $"{reason}.")));
+        using var aws = new AutoScaling(HttpStatusCode.OK, Response(("StatusCode", "Failed"), ("StatusMessage", $"{reason}.")));
         var missing = await aws.ReadAsync();
         MissingInstance[] both = [missing, missing with { Name = "es-b1" }];
 
         Assert.Equal(
             [$"es-a1, es-b1 have no instance: the last scaling activity reports Failed: {reason}"], MissingInstance.Describe(both));
-        Assert.Contains(firstStep, MissingInstance.WayOutOf(both, "run again").Split('\n')[0]);
+        Assert.Contains(firstStep, MissingInstance.NextStepsOf(both, "run again").Split('\n')[0]);
     }
 
     [Theory]
@@ -71,9 +71,9 @@ public sealed class MissingInstanceTests
     }
 
     [Fact]
-    public async Task Answer_WithAPieceCutOut_IsNoFailureOfItsOwn()
+    public async Task Response_WithAPieceCutOut_IsNoFailureOfItsOwn()
     {
-        var whole = Answer(("StatusCode", "Failed"), ("StatusMessage", "a\nb"));
+        var whole = Response(("StatusCode", "Failed"), ("StatusMessage", "a\nb"));
         var cuts = Gen.Select(Gen.Int[0, whole.Length], Gen.Int[0, whole.Length]);
 
         await cuts.Seeded().SampleAsync(
@@ -85,7 +85,7 @@ public sealed class MissingInstanceTests
             iter: 300, threads: 1);
     }
 
-    private static string Answer(params (string Name, string Value)[] activity)
+    private static string Response(params (string Name, string Value)[] activity)
     {
         XNamespace name = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
         var member = new XElement(name + "member", activity.Select(each => new XElement(name + each.Name, each.Value)));

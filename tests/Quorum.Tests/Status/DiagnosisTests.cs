@@ -22,39 +22,41 @@ public sealed class DiagnosisTests
         ["locked"] = (With(Stopped) with { IsBeingChanged = true }, "^being-changed .*Status$"),
         ["stopped"] = (With(Stopped), @"^stopped \| a stopped: .*StartSlots"),
         ["never started"] = (With(Stopped with { LacksService = true }), @"^no-service \| no ECS service for a: .*Deploy"),
-        ["voters down"] = (Away(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
-        ["two masters empty"] = (Away(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
-        ["one empty, one foreign"] = (Away(Empty, Stranger, Starting), "^quorum-lost!"),
-        ["one master empty"] = (Away(Empty, Starting, Starting, Empty), "^starting "),
+        ["voters down"] = (Unreachable(Stopped, Stopped, Empty), @"^stopped \| a, b stopped, and there is no master"),
+        ["two masters empty"] =
+            (Unreachable(Empty, Empty, Starting), @"^quorum-lost! .*2 of 3 .*\(a, b\).*ClusterName to q-2.*--restore-from q$"),
+        ["one empty, one foreign"] = (Unreachable(Empty, Stranger, Starting), "^quorum-lost!"),
+        ["one master empty"] = (Unreachable(Empty, Starting, Starting, Empty), "^starting "),
         ["empty while a master leads"] = (With(Empty, Empty), "^starting "),
-        ["first deployment"] = (Away(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
+        ["first deployment"] = (Unreachable(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
         ["masters deleted"] =
             (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . the data on d-data .*theirs"),
         ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a "),
-        ["foreign volume, no master"] = (Away(Stranger, Starting, Starting), "^starting "),
+        ["foreign volume, no master"] = (Unreachable(Stranger, Starting, Starting), "^starting "),
         ["own volume"] = (With(Starting with { DataOf = "ours" }), @"^starting \| a still starting.*Status$"),
         ["no instance"] = (With(new SlotSymptoms("", SlotState.WithoutInstance), Starting), @"^no-instance \| no instance for a:"),
         ["crash"] = (With(Starting, new("", SlotState.Failing) { Cause = "bad" }), @"^not-starting \| b does not start: bad .*Deploy$"),
         ["outside"] = (With(new SlotSymptoms("", SlotState.Outside) { Cause = "TLS" }), "^not-joined .*: TLS .*--logs-of a$"),
-        ["unreachable"] = (Away(new SlotSymptoms("", SlotState.Outside)), "^no-master .*: nobody answers .*Logs"),
+        ["unreachable"] = (Unreachable(new SlotSymptoms("", SlotState.Outside)), "^no-master .*: nobody answers .*Logs"),
         ["lost"] = (
             Red(With(Member, Member with { IsYoungest = true }), Lost, Lost with { Index = "notes" }, new("x", [], false, "")),
             @"^shards-lost! \| books\[0\], books\[2\].*b started last.*RestoreData --restore-indices books\+notes$"),
         ["outdated copy"] = (
             Red(With(), Lost with { Outdated = ["b has an outdated copy of books[0]"] }),
             @"none has a current copy \(b has an outdated copy.*only detached.*--restore-indices books$"),
-        ["half mended"] = (With() with { Mending = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
+        ["half mended"] = (With() with { Repairing = ["books"] }, "^restore-unfinished .*--restore-indices books$"),
         ["security lost"] = (Red(With(), Lost, Security), "^security-lost! .*RestoreData --restore-features security$"),
         ["security lost, seen without the rescue login"] = (Partly(Refused, members: 4), "^security-lost! "),
         ["security away with a slot"] = (Partly(Refused, members: 3), "^login-refused .*security_exception.*rescue login.*Status$"),
-        ["a node does not answer"] = (Away(Empty, Empty) with { Partial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
+        ["a node does not answer"] =
+            (Unreachable(Empty, Empty) with { Partial = "1 of 4 nodes failed" }, "^partial-answer .*1 of 4.*Status$"),
         ["feature lost"] = (Red(With(), Lost with { Feature = "kibana" }), "^shards-lost! .*RestoreData --restore-features kibana$"),
         ["feature and index lost"] = (Red(With(), Security with { Index = ".k", Feature = "kibana" }, Lost), "--restore-indices books$"),
         ["rotation waits"] = (With() with { Rotation = RotationStep.Trust }, "^rotating .*restart the applications.*--clients-restarted$"),
         ["rotation's end"] = (
-            With() with { Rotation = RotationStep.Distrust, WithFormerCa = ["a"] },
+            With() with { Rotation = RotationStep.Distrust, WithPreviousCa = ["a"] },
             "^rotating .*to finish the rotation, run .*RotateSecrets$"),
-        ["former CA"] = (With() with { WithFormerCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
+        ["former CA"] = (With() with { WithPreviousCa = ["a", "b"] }, @"^former-ca \| a previous CA is still trusted by a, b:.*Deploy"),
         ["not lost while a slot starts"] = (Red(With(Starting), Lost), "^starting "),
         ["refused copy"] = (Red(With(), Lost with { IsLost = false, Why = "a filter" }), "^unassigned .*: a filter "),
         ["too many replicas"] = (Red(With(), Lost with { IsLost = false, MostCopies = 2 }), "^unassigned .*number_of_replicas.:1}"),
@@ -70,9 +72,9 @@ public sealed class DiagnosisTests
         ["interrupted"] = (Red(With()) with { Unfinished = ["x", "y"] }, "^unfinished .*: x; y .*Deploy"),
         ["certificate"] = (With() with { Expiring = "soon" }, "^certificate .*soon.*Deploy$"),
         ["expired by its date"] =
-            (Away() with { Expired = ("it expired on 2027-12-01", "renew it") }, "^certificate-expired! .*12-01.*renew it$"),
+            (Unreachable() with { Expired = ("it expired on 2027-12-01", "renew it") }, "^certificate-expired! .*12-01.*renew it$"),
         ["expired, says the bastion"] =
-            (Away() with { WhyAway = "certificate has expired" }, "^certificate-expired! .*RenewCertificates$"),
+            (Unreachable() with { WhyUnreachable = "certificate has expired" }, "^certificate-expired! .*RenewCertificates$"),
     };
 
     public static TheoryData<string> Situations => [.. Table.Keys];
@@ -107,11 +109,11 @@ public sealed class DiagnosisTests
     ])
     { FormedAs = "ours", Uuid = "ours", Health = HealthStatus.Green };
 
-    private static Symptoms Away(params SlotSymptoms[] slots) =>
-        With(slots) with { Uuid = null, WhyAway = "nobody answers", Health = HealthStatus.Unavailable };
+    private static Symptoms Unreachable(params SlotSymptoms[] slots) =>
+        With(slots) with { Uuid = null, WhyUnreachable = "nobody answers", Health = HealthStatus.Unavailable };
 
     private static Symptoms Partly(string lacks, int members) =>
-        Red(Away(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
+        Red(Unreachable(Starting, Starting, Starting, Starting), Security) with { Partial = lacks, Members = members };
 
     private static Symptoms Red(Symptoms seen, params UnassignedShards[] shards) =>
         seen with { Health = HealthStatus.Red, Unassigned = shards };

@@ -12,7 +12,7 @@ public sealed class TestRunTests
     [InlineData("Nightly", "", "there is no tier Nightly")]
     [InlineData("Ci Scheduled", "", "it is in the tiers Ci and Scheduled")]
     [InlineData("", "config-roll", "it needs a Docker engine, which Test does not have")]
-    public void Test_ThatNotExactlyOneJobWouldPlay_IsRefused(string tiers, string trial, string? problem)
+    public void Test_ThatNotExactlyOneJobWouldRun_IsRefused(string tiers, string trial, string? problem)
     {
         var test = new TestCase("1", "A.B", "A", new() { [Tier.Name] = Words(tiers), ["Trial"] = Words(trial) });
 
@@ -94,10 +94,11 @@ public sealed class TestRunTests
     [InlineData("drill-disk", false, false, null)]
     [InlineData("drill-disk", false, true, "lack root and the test images for drill-disk")]
     [InlineData("config-roll", true, false, "would be simulated")]
-    public void Trials_OfARelease_AreRefusedWhereOneWouldNotRunOnRealNodes(string trial, bool isSimulated, bool isHosted, string? said)
+    public void EndToEndTests_OfARelease_AreRefusedWhereOneWouldNotRunOnRealNodes(
+        string trial, bool isSimulated, bool isHosted, string? said)
     {
         var test = new TestCase("1", "A.B", "A", new() { ["Trial"] = [trial], ["Promise"] = ["it holds"] });
-        var choice = new TrialChoice("scheduled", isSimulated) { IsHosted = isHosted };
+        var choice = new EndToEndChoice("scheduled", isSimulated) { IsHosted = isHosted };
 
         var refusal = Record.Exception(() => choice.RequireNoneLeftOut([test]));
 
@@ -131,7 +132,7 @@ public sealed class TestRunTests
     }
 
     [Fact]
-    public void Report_OfALawInSeveralTests_AddsItsCasesUp()
+    public void Report_OfAPropertyInSeveralTests_AddsItsCasesUp()
     {
         var first = new TestResult("Law.A", TestEnd.Passed) { Output = "[COUNT] 12 points\n" };
         var report = new TestReport([first, first with { Output = "a line\n[COUNT] 30 points\n" }]);

@@ -16,7 +16,7 @@ namespace Quorum.Stories.Alarms;
 
 /// <summary>Tests that <c>TestAlarm</c> succeeds if and only if every address has received the alarm.</summary>
 [FromNothing]
-public sealed class TestAlarmTests : Story
+public sealed class TestAlarmTests : LabScenario
 {
     private const string Ann = "ann+search@example.org", Bob = "bob@example.org";
 
@@ -49,7 +49,7 @@ public sealed class TestAlarmTests : Story
     /// Runs each failing case after a successful one, to check that an earlier success in the alarm's history is ignored.
     /// </summary>
     [Fact]
-    public async Task Alarm_WithEachPolicyAndKey_ArrivesOrSaysWhyNot()
+    public async Task Alarm_WithEachPolicyAndKey_ArrivesOrReportsWhyNot()
     {
         const string topicName = "\"name\":\"quorum-test_alarm-mails\"";
         using var context = await StartAsync($"alarmEmails={Ann};kmsKey=own");

@@ -74,7 +74,7 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
     /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
     /// <exception cref="PromiseBrokenException">The scenario failed. The message includes all output.</exception>
     /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
-    public async Task<string> PlayAsync(Lab lab)
+    public async Task<string> RunAsync(Lab lab)
     {
         lab.Begin(Limit);
         try
@@ -113,7 +113,7 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
         // ECS completes a deployment only at the node's next health check, which runs every 30 seconds on a real node.
         var status = lab.IsReal ? await lab.UntilAsync(now => now.Deployments is []) : await lab.StatusAsync();
         var seen = string.Join("; ", [$"{status.Health}", .. status.Deployments, .. status.Errors]);
-        Require(Lab.IsWhole(status), $"the cluster is not green with all its slots: {seen}");
+        Require(Lab.IsGreenAndComplete(status), $"the cluster is not green with all its slots: {seen}");
         Require(status is { Leftovers: [], Reshaping: [], Errors: [], IsBeingChanged: false }, "something is left behind");
         var client = await lab.ClientAsync();
         var own = (await client.IndexSettingsAsync(lab.Cancellation)).Select(index => index.Name)

@@ -18,7 +18,7 @@ public sealed class BadDayTests
         var day = Named(name);
         await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? Place.Memory : Place.Process);
 
-        await day.PlayAsync(lab);
+        await day.RunAsync(lab);
     }
 
     // The runbook for a lost region is tested separately, because these scenarios must finish on the cluster that they started with.

@@ -92,7 +92,7 @@ internal static class ClusterDays
         },
         new("zone-lost", "a zone is away for a while", async lab =>
         {
-            await lab.AskCloudAsync(HttpMethod.Delete, $"zones/{lab.Settings.Region}c");
+            await lab.CallCloudAsync(HttpMethod.Delete, $"zones/{lab.Settings.Region}c");
             using var aws = new Aws.AwsClients(lab.Settings);
             var asked = new Amazon.EC2.Model.DescribeInstancesRequest { Filters = [new("tag:quorum:slot", ["es-c1"])] };
             var found = await aws.Ec2.DescribeInstancesAsync(asked);
@@ -101,7 +101,7 @@ internal static class ClusterDays
         })
         {
             Runbook = "zone-lost",
-            ByHand = [("expects the zone to recover", lab => lab.AskCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
+            ByHand = [("expects the zone to recover", lab => lab.CallCloudAsync(HttpMethod.Put, $"zones/{lab.Settings.Region}c"))],
             Prints = ["problem: no instance for es-c1", "set \"fallbackInstanceTypes\": "],
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>

@@ -62,7 +62,7 @@ internal static class InterruptedDays
 
             // Pause the node again. After Ctrl+C the drill repairs its damage, but a runner that died would not.
             await lab.StrikeAsync("es-b1", "pause");
-            await lab.UntilAsync(status => !Lab.IsWhole(status));
+            await lab.UntilAsync(status => !Lab.IsGreenAndComplete(status));
         })
         {
             Prints = ["problem: Drill --drill-kind pause .* is not finished", "cleaned up after the interrupted drill"],

@@ -56,7 +56,7 @@ internal static class LostShardDays
         {
             OnRealNodes = true,
             Prints = [@"loses +every write and delete in notes\[.*, permanently", "and its other shards kept their"],
-            Afterwards = RequireMendedAsync,
+            Afterwards = RequireRepairedAsync,
         },
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>
         {
@@ -74,7 +74,7 @@ internal static class LostShardDays
         {
             OnRealNodes = true,
             Documents = [("logs", 31)],
-            Afterwards = lab => RequireMendedAsync(lab, "logs-000001"),
+            Afterwards = lab => RequireRepairedAsync(lab, "logs-000001"),
         },
         new("alias-moved-lost", "an index loses its only shard after its alias has moved on", async lab =>
         {
@@ -98,7 +98,7 @@ internal static class LostShardDays
             Documents = [("shop", 30), ("shop-v1", 30)],
             Afterwards = async lab =>
             {
-                await RequireMendedAsync(lab, "shop-v1");
+                await RequireRepairedAsync(lab, "shop-v1");
                 await lab.SendAsync("PUT", "/shop/_doc/31", "{}");
             },
         },
@@ -126,12 +126,12 @@ internal static class LostShardDays
             await notes.NoteDocumentsAsync(Last);
             var slot = await notes.NoteBeforeLossAsync();
             await lab.DetachVolumeAsync(slot);
-            await lab.UntilCalmAsync();
+            await lab.UntilShardsSettleAsync();
 
             await lab.MustAsync("Status");
             await lab.RunAsync(Restore);
             await lab.AttachVolumeAsync(slot);
-            await lab.UntilCalmAsync();
+            await lab.UntilShardsSettleAsync();
         })
         {
             OnRealNodes = true,
@@ -169,7 +169,7 @@ internal static class LostShardDays
             OnRealNodes = true,
             Prints = [@"got \d+ documents back[^$]*no snapshot has all shards of the current index young"],
             Documents = [("young", 0)],
-            Afterwards = RequireMendedAsync,
+            Afterwards = RequireRepairedAsync,
         },
         new("backing-index", "the write index of a data stream loses a shard", LoseShardOfStreamAsync)
         {
@@ -177,7 +177,7 @@ internal static class LostShardDays
             Prints = [@"Repair \.ds-events-"],
             Afterwards = async lab =>
             {
-                await RequireMendedAsync(lab, await BackingIndexAsync(lab));
+                await RequireRepairedAsync(lab, await BackingIndexAsync(lab));
                 await WriteEventsAsync(lab, 46, 46);
             },
         },
@@ -206,12 +206,12 @@ internal static class LostShardDays
     public static async Task LoseAsync(Lab lab, WatchedIndex index)
     {
         await lab.LoseVolumesAsync(await index.NoteBeforeLossAsync());
-        await lab.UntilCalmAsync();
+        await lab.UntilShardsSettleAsync();
     }
 
-    public static Task RequireMendedAsync(Lab lab) => RequireMendedAsync(lab, Notes);
+    public static Task RequireRepairedAsync(Lab lab) => RequireRepairedAsync(lab, Notes);
 
-    public static async Task RequireMendedAsync(Lab lab, string name)
+    public static async Task RequireRepairedAsync(Lab lab, string name)
     {
         var index = new WatchedIndex(lab, name);
         await index.RequireDocumentsAsync();

@@ -44,7 +44,7 @@ internal static class SecretDays
     {
         var formerHeaps = await HeapsAsync(lab);
         var formerToken = await KibanaTokenAsync(lab);
-        Require(await AnswersToAsync(lab, formerToken) is [HttpStatusCode.OK], "not every node takes Kibana's first token");
+        Require(await ResponsesToAsync(lab, formerToken) is [HttpStatusCode.OK], "not every node takes Kibana's first token");
 
         await lab.MustAsync(Rotate);
 
@@ -58,8 +58,8 @@ internal static class SecretDays
             (heaps == formerHeaps, $"the heaps went from {formerHeaps} to {heaps} bytes"),
             (cas.Count == 1, $"the nodes trust {string.Join(" and ", cas)}"),
             (tasks.SetEquals(await TasksAsync(lab)), "the next Deploy restarted tasks"),
-            (await AnswersToAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
-            (await AnswersToAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
+            (await ResponsesToAsync(lab, token) is [HttpStatusCode.OK], "not every node takes Kibana's new token"),
+            (await ResponsesToAsync(lab, formerToken) is [HttpStatusCode.Unauthorized], "a node still takes Kibana's former token"),
         ];
         var broken = promises.Where(promise => !promise.Holds).Select(promise => promise.Otherwise).ToList();
         Require(broken is [], string.Join("; ", broken));
@@ -127,7 +127,7 @@ internal static class SecretDays
     }
 
     /// <returns>The distinct HTTP status codes with which the nodes respond to the token.</returns>
-    private static Task<List<HttpStatusCode>> AnswersToAsync(Lab lab, string token) => lab.OnClusterAsync(async cluster =>
+    private static Task<List<HttpStatusCode>> ResponsesToAsync(Lab lab, string token) => lab.OnClusterAsync(async cluster =>
     {
         var cas = (await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation))!.CaPem;
         var network = EmbeddedNetwork.Of(lab.Settings)!;

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Elasticsearch;
 namespace Quorum.Stories.Busy;
 
 /// <summary>Tests that a long drain does not delay snapshots, and keeps the team's own allocation filter in effect.</summary>
-public sealed class DrainTests : Story
+public sealed class DrainTests : LabScenario
 {
     private const string Deploy = "Deploy --write-proof false --skip-rules zero-replicas", Old = "es-old-a1", Index = "large";
     private const string Snapshot = "/_snapshot/quorum/in-the-drain", Filter = ElasticsearchClient.ExcludedNames;
@@ -36,7 +36,7 @@ public sealed class DrainTests : Story
     [InlineData("persistent")]
     [InlineData("transient")]
     [InlineData(Lab.ConfigFile)]
-    public async Task Filter_OfTheTeam_IsInForceDuringADrainAndUnchangedAfterIt(string place)
+    public async Task Filter_OfTheTeam_IsInEffectDuringADrainAndUnchangedAfterIt(string place)
     {
         const string theirs = "spare-*";
         if (place == Lab.ConfigFile) Lab.Configure($"{Filter}: {theirs}");

@@ -65,7 +65,7 @@ public sealed class LargeClusterTests
     {
         await using var lab = await OpenAsync(slotsPerZone);
         await FillAsync(lab, indices, HourlyFor16Days);
-        await using var weather = Weather.AroundTheCluster(lab);
+        await using var load = BackgroundLoad.AroundTheCluster(lab);
 
         await MeterAsync(lab, "Deploy");
         lab.ConfigureRecovery("62mb");
@@ -87,7 +87,7 @@ public sealed class LargeClusterTests
     {
         await using var lab = await OpenAsync(slotsPerZone);
         await FillAsync(lab, indices, snapshots: 2);
-        await using var weather = Weather.AroundTheCluster(lab);
+        await using var load = BackgroundLoad.AroundTheCluster(lab);
 
         await RequireShortRestoreAsync(lab, indices);
     }
@@ -136,7 +136,7 @@ public sealed class LargeClusterTests
     {
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.node_concurrent_recoveries":20}}""");
         ForEachIndex(lab, indices, (model, name) => model.CreateIndex(model.Cluster!.Master!, name));
-        await lab.UntilCalmAsync();
+        await lab.UntilShardsSettleAsync();
         await lab.SendAsync("PUT", $"/{Name(0)}/_doc/1?refresh=true", """{"line":"one"}""");
         await SnapshotAsync(lab, first: 0, snapshots);
     }

@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Busy;
 
 /// <summary>Tests that large documents pass through a slow tunnel, in compressed pages with a size limit in bytes.</summary>
-public sealed class LargeDocumentTests : Story
+public sealed class LargeDocumentTests : LabScenario
 {
     private const string Index = "scans";
     private const long MostPageBytes = 8 << 20;
@@ -15,7 +15,7 @@ public sealed class LargeDocumentTests : Story
     {
         await FillAsync(shards: 1, small, large, bytes);
         await Lab.MustAsync("Snapshot");
-        await using var weather = Weather.AroundTheCluster(Lab);
+        await using var load = BackgroundLoad.AroundTheCluster(Lab);
 
         var drill = await Lab.MustAsync($"RestoreDrill --drill-index {Index}");
 
@@ -23,14 +23,14 @@ public sealed class LargeDocumentTests : Story
     }
 
     [Fact]
-    public async Task Mend_OfLargeDocuments_SaysItsTimeAndSendsOnlyTheLostOnesThreeTimesCompressed()
+    public async Task Repair_OfLargeDocuments_ReportsItsTimeAndSendsOnlyTheLostOnesThreeTimesCompressed()
     {
         const int documents = 150, bytes = 45_000;
         await FillAsync(shards: 3, small: 0, documents, bytes);
         await Lab.MustAsync("Snapshot");
         await Lab.LoseVolumesAsync(await Lab.SlotOfAsync(Index));
-        await Lab.UntilCalmAsync();
-        await using var weather = Weather.AroundTheCluster(Lab);
+        await Lab.UntilShardsSettleAsync();
+        await using var load = BackgroundLoad.AroundTheCluster(Lab);
 
         var asked = await Lab.RunAsync($"RestoreData --restore-indices {Index}");
         var exchanges = Lab.Conditions.Exchanges = [];

@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Elasticsearch;
 namespace Quorum.Stories.Busy;
 
 /// <summary>Tests that a command is not refused when a new index briefly has no started shard copy, as after a rollover.</summary>
-public sealed class NewIndexTests : Story
+public sealed class NewIndexTests : LabScenario
 {
     [Theory]
     [InlineData("WipeSlot --slot-to-wipe es-a1", "es-a1")]

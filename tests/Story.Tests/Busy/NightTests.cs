@@ -4,7 +4,7 @@ using Quorum.Models.Elasticsearch;
 namespace Quorum.Stories.Busy;
 
 /// <summary>Tests the nightly checks on a healthy cluster that is doing other work at the same time.</summary>
-public sealed class NightTests : Story
+public sealed class NightTests : LabScenario
 {
     private const string Small = "small";
 
@@ -75,7 +75,7 @@ public sealed class NightTests : Story
             {"persistent":{"indices.recovery.max_bytes_per_sec":"1mb","cluster.routing.allocation.node_concurrent_recoveries":1}}
             """;
         Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 3, bytesPerShard: 100 << 20));
-        await Lab.UntilCalmAsync();
+        await Lab.UntilShardsSettleAsync();
         await Lab.SendAsync("PUT", "/_cluster/settings", slow);
         var moves = Lab.World.Do(() => Model.Cluster!.Index("large")!.Shards.Count(shard =>
             Model.Cluster.Nodes.Exists(node => Model.Move(node, shard.Primary, node) == UpdateOutcome.Done)));

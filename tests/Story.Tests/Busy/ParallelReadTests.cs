@@ -6,7 +6,7 @@ using Quorum.Secrets;
 namespace Quorum.Stories.Busy;
 
 /// <summary>Smoke and Status read in parallel, and all their reads share one <see cref="ProvisionedCluster"/>.</summary>
-public sealed class ParallelReadTests : Story
+public sealed class ParallelReadTests : LabScenario
 {
     private const int Threads = 8, Rounds = 20;
 

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Busy;
 /// <summary>
 /// Scenarios in which two long shard moves use up a node's concurrent recoveries, so new primaries on that node must wait for replicas.
 /// </summary>
-public sealed class QueuedReplicaTests : Story
+public sealed class QueuedReplicaTests : LabScenario
 {
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
@@ -17,7 +17,7 @@ public sealed class QueuedReplicaTests : Story
     public async Task Smoke_WhileNewReplicasWait_PassesOnlyIfEachHasANode(int shards, int replicas, bool passes)
     {
         Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 9, replicas: 1, bytesPerShard: 1L << 30));
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await Lab.MustAsync("Snapshot");
         Lab.World.Do(MoveTwoFromOneNode);
 

@@ -11,7 +11,7 @@ internal static class ClusterCertificates
     public static readonly string[] Slots = ["es-a1", "es-b1", "es-c1"];
 
     /// <summary>Queries each node for the expiry time of the certificate that it has loaded.</summary>
-    public static async Task<List<DateTimeOffset>> EndsAsync(Lab lab, string file = "node.crt")
+    public static async Task<List<DateTimeOffset>> ExpiriesAsync(Lab lab, string file = "node.crt")
     {
         var client = await lab.ClientAsync();
         var ends = new List<DateTimeOffset>();

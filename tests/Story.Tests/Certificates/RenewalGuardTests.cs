@@ -12,7 +12,7 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 namespace Quorum.Stories.Certificates;
 
 /// <summary>Tests which SSM parameters a certificate renewal changes. The scenarios are fast, because they roll no slot.</summary>
-public sealed class RenewalGuardTests : Story
+public sealed class RenewalGuardTests : LabScenario
 {
     private const string Nothing = "", Ca = "CA", Nodes = "nodes";
 
@@ -32,7 +32,7 @@ public sealed class RenewalGuardTests : Story
     }
 
     [Fact]
-    public async Task Ca_InItsLastThird_IsExtendedAndItsFormerEndIsKeptUntilTheClientsHaveRestarted()
+    public async Task Ca_InItsLastThird_IsExtendedAndItsPreviousExpiryIsKeptUntilTheClientsHaveRestarted()
     {
         await AgeCaAsync();
         var ends = (await LivesAsync()).Ca.Ends;
@@ -92,7 +92,7 @@ public sealed class RenewalGuardTests : Story
     });
 
     [Fact]
-    public async Task HttpsCertificate_OfAFormerRevision_HasItsOwnEnd()
+    public async Task HttpsCertificate_OfAPreviousRevision_HasItsOwnExpiry()
     {
         var ca = new TeamCa(Lab.Clock.Now);
         var former = await SwitchHttpsAsync(ca, days: 30);
@@ -136,7 +136,7 @@ public sealed class RenewalGuardTests : Story
     }
 
     [Fact]
-    public async Task Date_NotedLaterThanTheCertificatesEnd_IsCorrected()
+    public async Task Date_NotedLaterThanTheCertificatesExpire_IsCorrected()
     {
         var lives = await LivesAsync();
         var wrong = lives.State with { Signed = lives.Signed with { Ends = lives.Signed.Ends + (2 * Day) } };
@@ -164,7 +164,7 @@ public sealed class RenewalGuardTests : Story
         Assert.Equal(Nothing, await RestoredAsync(lives with { State = new(2, 2, RotationStep.Certificates), FormerSigned = valid }));
         Assert.Equal(Nodes, await RestoredAsync(lives with { State = new(2, 1, RotationStep.Trust), Signed = valid with { Ends = now } }));
 
-        Task<string> RestoredAsync(CertificateLives seen) => RenewedByAsync(renewal => renewal.RestoreAsync(seen, Lab.Cancellation));
+        Task<string> RestoredAsync(CertificateDates seen) => RenewedByAsync(renewal => renewal.RestoreAsync(seen, Lab.Cancellation));
     }
 
     [Fact]
@@ -180,11 +180,11 @@ public sealed class RenewalGuardTests : Story
 
     private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await LivesAsync(), Lab.Cancellation);
 
-    private async Task<CertificateLives> LivesAsync() =>
+    private async Task<CertificateDates> LivesAsync() =>
         (await Lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(Lab.Cancellation)))!;
 
     /// <summary>Reads the certificates' validity as if only the first slot had an ECS service, running the given revision.</summary>
-    private async Task<CertificateLives> LivesAsync(CertificateReader reader, string revision)
+    private async Task<CertificateDates> LivesAsync(CertificateReader reader, string revision)
     {
         SlotService first = new() { Exists = true, TaskDefinition = revision };
         var lives = await reader.ReadAsync(Lab.Cancellation, new(Lab.Clock.Now, [first, SlotService.Absent, SlotService.Absent]));

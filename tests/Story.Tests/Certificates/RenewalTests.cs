@@ -5,7 +5,7 @@ using static Quorum.Stories.Certificates.ClusterCertificates;
 namespace Quorum.Stories.Certificates;
 
 /// <summary>Tests that certificates are renewed in time, and that a cluster can recover from expired certificates.</summary>
-public sealed class RenewalTests : Story
+public sealed class RenewalTests : LabScenario
 {
     private const string Roles = "gitHubRepository=octo-org@1234/octo-repo@5678";
 
@@ -22,16 +22,16 @@ public sealed class RenewalTests : Story
     public async Task Deploy_InTheLastThird_RenewsAsPlannedUnderAClientThatKeepsItsCa()
     {
         using var application = await Lab.HttpAsync();
-        var ends = (await EndsAsync(Lab)).Min();
+        var ends = (await ExpiriesAsync(Lab)).Min();
         await Lab.PassAsync(240 * Day);
         Assert.Matches("RollService +Unchanged", await AsAsync("deploy", "Deploy"));
         Assert.False(await WouldTheWeeklyRunDeployAsync());
 
         await Lab.PassAsync(5 * Day);
         Assert.True(await WouldTheWeeklyRunDeployAsync());
-        Assert.Contains($"oldest certificate expires on {Ending.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
+        Assert.Contains($"oldest certificate expires on {ExpiringItem.Day(ends)}: ./build.sh Deploy", await AsAsync("nightly", "Smoke"));
         var plan = await AsAsync("nightly", "Plan");
-        Assert.Contains($"renew the nodes' certificates, which expire on {Ending.Day(ends)}", plan);
+        Assert.Contains($"renew the nodes' certificates, which expire on {ExpiringItem.Day(ends)}", plan);
         Assert.Matches("restart es-a1.*es-c1.* to renew the certificates", plan);
         Assert.Contains("the nodes' certificates are now valid until", await AsAsync("deploy", "Deploy"));
 
@@ -87,7 +87,7 @@ public sealed class RenewalTests : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task CaKey_Deleted_LeadsToARotationAndAfterTheEndToANewCa()
+    public async Task CaKey_Deleted_LeadsToARotationAndAfterTheExpiryToANewCa()
     {
         await DeleteAsync(names => names.CurrentCa);
         await Lab.PassAsync(300 * Day);
@@ -95,7 +95,7 @@ public sealed class RenewalTests : Story
 
         await Lab.PassAsync(100 * Day);
         Assert.Contains("restart the applications", (await Lab.MustAsync("RenewCertificates")).Output);
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await AssertFreshAsync();
     }
 
@@ -117,22 +117,22 @@ public sealed class RenewalTests : Story
         await Lab.PassAsync(40 * Day);
         Assert.Matches("Rollback +Changed", await AsAsync("deploy", "Rollback"));
 
-        Assert.True((await EndsAsync(Lab, "https.crt")).Min() > Lab.Clock.Now);
+        Assert.True((await ExpiriesAsync(Lab, "https.crt")).Min() > Lab.Clock.Now);
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task HttpsCertificate_OfThirtyDays_WarnsInItsLastThirdAndHasAWayOut()
+    public async Task HttpsCertificate_OfThirtyDays_WarnsInItsLastThirdAndHasANextStep()
     {
         var ca = new TeamCa(Lab.Clock.Now);
         await StoreHttpsAsync(Lab, ca, days: 30);
         Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
         Assert.DoesNotContain("your HTTPS certificate", (await Lab.MustAsync("Deploy")).Output);
-        var first = (await EndsAsync(Lab, "https.crt")).Min();
+        var first = (await ExpiriesAsync(Lab, "https.crt")).Min();
 
         await Lab.PassAsync(21 * Day);
         Assert.Contains(
-            $"your HTTPS certificate expires on {Ending.Day(first)}: store a new certificate", await AsAsync("nightly", "Smoke"));
+            $"your HTTPS certificate expires on {ExpiringItem.Day(first)}: store a new certificate", await AsAsync("nightly", "Smoke"));
         await StoreHttpsAsync(Lab, ca, days: 30);
         await AsAsync("deploy", "Deploy");
 
@@ -147,18 +147,18 @@ public sealed class RenewalTests : Story
         await StoreHttpsAsync(Lab, ca, days: 30);
         Assert.Contains("→ ./build.sh RenewCertificates", (await Lab.RunAsync("Deploy")).Output);
         await AsAsync("deploy", "RenewCertificates");
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Equal(Lab.BookCount, await CountAsync(application));
         await AsAsync("deploy", "Deploy");
     }
 
     [Fact]
-    public async Task Runbook_ADayBeforeAndADayAfterTheEnd_RestartsTheSlotsOnlyAfterIt()
+    public async Task Runbook_ADayBeforeAndADayAfterTheExpiry_RestartsTheSlotsOnlyAfterIt()
     {
         var page = new Page("docs/runbooks/expired-certificate.md");
         var renew = page.Take("./build.sh RenewCertificates --profile prod");
         var status = page.Take("./build.sh Status --profile prod");
-        var ends = (await EndsAsync(Lab)).Min();
+        var ends = (await ExpiriesAsync(Lab)).Min();
         var tasks = await Lab.TasksAsync();
         await Lab.PassAsync(364 * Day);
 
@@ -166,15 +166,15 @@ public sealed class RenewalTests : Story
         Assert.Equal(tasks, await Lab.TasksAsync());
 
         await Lab.PassAsync(2 * Day);
-        Assert.Contains($"expired on {Ending.Day(ends)}", (await Lab.RunAsync(status)).Output);
+        Assert.Contains($"expired on {ExpiringItem.Day(ends)}", (await Lab.RunAsync(status)).Output);
         await Lab.MustAsync(renew);
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await AssertFreshAsync();
         Assert.Empty(page.NotRun);
     }
 
     [Fact]
-    public async Task Commands_AfterTheEnd_FailAtOnceAndNameTheWayOut()
+    public async Task Commands_AfterTheExpiry_FailAtOnceAndNameTheNextStep()
     {
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
@@ -202,7 +202,7 @@ public sealed class RenewalTests : Story
         Lab.Set("InfraOptions", $"{Roles};httpsCertificate={TeamsParameter}");
         await Lab.MustAsync("Deploy");
         await Lab.PassAsync(366 * Day);
-        Assert.True(Lab.IsWhole(await Lab.StatusAsync()));
+        Assert.True(Lab.IsGreenAndComplete(await Lab.StatusAsync()));
 
         await Lab.StopAsync("es-a1");
         await Lab.MustAsync("StartSlots");
@@ -211,7 +211,7 @@ public sealed class RenewalTests : Story
         Assert.Equal((false, "certificate-expired"), (Lab.Slot(status, "es-a1").InCluster, status.Problem?.Name));
 
         await Lab.MustAsync("RenewCertificates");
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
     }
 
     private async Task<string> AsAsync(string role, string command)
@@ -222,10 +222,10 @@ public sealed class RenewalTests : Story
     }
 
     private Task<bool> WouldTheWeeklyRunDeployAsync() =>
-        Lab.OnClusterAsync(async cluster => (await new EndingsReader(cluster).ReadAsync(Lab.Cancellation)).IsDeployDue);
+        Lab.OnClusterAsync(async cluster => (await new ExpiryReader(cluster).ReadAsync(Lab.Cancellation)).IsDeployDue);
 
     private async Task AssertFreshAsync() =>
-        Assert.All(await EndsAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"a certificate expires on {ends}"));
+        Assert.All(await ExpiriesAsync(Lab), ends => Assert.True(ends > Lab.Clock.Now + (364 * Day), $"a certificate expires on {ends}"));
 
     private Task<bool> DeleteAsync(Func<Secrets.SecretNames, string> parameter) => Lab.OnClusterAsync(async cluster =>
     {

@@ -10,7 +10,7 @@ namespace Quorum.Stories.Certificates;
 /// Simulates six years, which is longer than the CA's validity. A team that merges regularly or follows the nightly run's advice must never
 /// be locked out. A team that does nothing must be able to recover every document by following the printed advice.
 /// </summary>
-public sealed class SixYearsTests(ITestOutputHelper output) : Story
+public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
 {
     private const int SixYears = 6 * 365, Week = 7, Season = 110;
     private const int StandardParameterBytes = 4096;
@@ -61,7 +61,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
     [InlineData(SixYears, true)]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "30")]
-    public Task Team_ThatComesBackAroundTheEndOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
+    public Task Team_ThatComesBackAroundTheExpiryOfTheCa_HasEveryDocument(int day, bool hasRestarted) =>
         ComeBackAsync(day, hasRestarted);
 
     private async Task LiveAsync(int days, Func<int, Task> act)
@@ -135,7 +135,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : Story
 
         Assert.InRange(store.Plain(largest).Length, 1, StandardParameterBytes);
         Assert.InRange(store.All.Count, parametersAtFirst, parametersAtFirst + Slots.Length);
-        Assert.True((await EndsAsync(Lab, "ca.crt")).Min() > Lab.Clock.Now + CertificateAuthority.NodeValidity);
+        Assert.True((await ExpiriesAsync(Lab, "ca.crt")).Min() > Lab.Clock.Now + CertificateAuthority.NodeValidity);
     }
 
     private async Task WriteAsync()

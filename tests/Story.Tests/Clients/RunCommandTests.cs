@@ -12,7 +12,7 @@ namespace Quorum.Stories.Clients;
 
 /// <summary>Tests how many SSM commands a six-slot cluster needs without a tunnel, and what remains in the command history.</summary>
 [NeedsProcess("the bastion's shell", Tier.Scheduled)]
-public sealed partial class RunCommandTests : Story
+public sealed partial class RunCommandTests : LabScenario
 {
     private const string Content = "a customer wrote this";
 

@@ -19,7 +19,7 @@ namespace Quorum.Stories.Clients;
 /// infrastructure.
 /// </summary>
 [NeedsProcess("the tunnel")]
-public sealed class TunnelScenarioTests : Story
+public sealed class TunnelScenarioTests : LabScenario
 {
     private readonly HashSet<int> _plugins = [];
     private AWSCredentials? _role;
@@ -77,12 +77,12 @@ public sealed class TunnelScenarioTests : Story
             TargetHost = cluster.Infra.Slots[0].HostName,
             RemoteCertificateValidationCallback = Access.DirectAccess.TrustOnly(cas),
         });
-        if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await AskAsTheManualDoesAsync(context));
+        if (ProcessRun.OnPath("curl") is not null) Assert.Contains("\"green\"", await QueryAsTheManualDoesAsync(context));
         await end.CancelAsync();
         Assert.Equal("the session is closed", (await connected).Summary);
     }
 
-    private static async Task<string> AskAsTheManualDoesAsync(StageContext context)
+    private static async Task<string> QueryAsTheManualDoesAsync(StageContext context)
     {
         var options = TempFiles.PathOf(context.Settings, "connect.curl");
         var curl = new ProcessStartInfo("curl", ["-sS", "-K", options, "127.0.0.1:9200/_cluster/health"])

@@ -15,7 +15,7 @@ using Quorum.Snapshots;
 namespace Quorum.Stories.Compatibility;
 
 /// <summary>Tests that the released classes in the Compatibility folder still work for the programs that use them.</summary>
-public sealed class CompatibilityTests : Story
+public sealed class CompatibilityTests : LabScenario
 {
     private static readonly SynchronousProgress<StageProgress> Quiet = Lab.Quiet;
 

@@ -7,7 +7,7 @@ namespace Quorum.Stories.Declarations;
 
 /// <summary>Tests that Plan and the smoke test report manual changes to the cluster.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class ChangedByHandTests : Story
+public sealed class ChangedByHandTests : LabScenario
 {
     private const string Till = "/_security/user/till-a";
 
@@ -18,7 +18,7 @@ public sealed class ChangedByHandTests : Story
     [InlineData(Till, """{"roles":["superuser"]}""", "till-a was replaced by hand")]
     [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "till-a was replaced")]
     [InlineData(Till, null, "it was deleted by hand")]
-    public async Task User_ChangedByHand_IsNamedAndMended(string path, string? body, string why)
+    public async Task User_ChangedByHand_IsNamedAndRepaired(string path, string? body, string why)
     {
         await DeployAsync("user-by-hand");
         var before = await Cluster.GetAsync(Till);
@@ -53,7 +53,7 @@ public sealed class ChangedByHandTests : Story
     }
 
     [Fact]
-    public async Task User_MadeByHandUnderTheSecondName_IsNotTakenOver()
+    public async Task User_CreatedByHandUnderTheSecondName_IsNotTakenOver()
     {
         await DeployAsync("user-by-hand");
         await Cluster.SendAsync("/_security/user/till-b", """{"password":"made by hand","roles":[]}""");

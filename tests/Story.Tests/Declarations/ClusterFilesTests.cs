@@ -8,7 +8,7 @@ using Quorum.Pipeline;
 namespace Quorum.Stories.Declarations;
 
 /// <summary>Tests <c>cluster/</c> with realistic and published sample files, each with its expected result.</summary>
-public sealed class ClusterFilesTests : Story
+public sealed class ClusterFilesTests : LabScenario
 {
     private const string OwnSamples = "tests/cases/cluster-files", PublicSamples = "../shared/cluster-files";
     private const string SettingsSet = "public/settings";
@@ -243,7 +243,7 @@ public sealed class ClusterFilesTests : Story
     }
 
     [Fact]
-    public async Task Document_ForABuiltInTemplate_MakesADataStream()
+    public async Task Document_ForABuiltInTemplate_CreatesADataStream()
     {
         using var http = await Lab.HttpAsync();
         using var body = new StringContent("{}", null, "application/json");

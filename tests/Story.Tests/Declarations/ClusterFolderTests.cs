@@ -13,11 +13,11 @@ using Quorum.Stories.Real;
 namespace Quorum.Stories.Declarations;
 
 /// <summary>Tests creating, changing and deleting <c>cluster/</c>, starting with the sample files from the manual.</summary>
-public sealed class ClusterFolderTests : Story
+public sealed class ClusterFolderTests : LabScenario
 {
     private const string Events = "cluster/index-templates/events.json", Password = "ChosenByTheTeam2026";
 
-    internal static readonly RealTrial Applied = RealTrial.Of<ClusterFolderTests>(
+    internal static readonly EndToEndTest Applied = EndToEndTest.Of<ClusterFolderTests>(
         "cluster-folder", "Deploy applies a file of each kind in cluster/, and a second Deploy changes nothing",
         story => story.Folder_WithAFileOfEachKind_IsAppliedOnce());
 
@@ -59,7 +59,7 @@ public sealed class ClusterFolderTests : Story
     [Fact]
     [FromNothing]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Folder_FromFirstFileToNone_DeployDoesWhatPlanSays()
+    public async Task Folder_FromFirstFileToNone_DeployDoesWhatPlanReports()
     {
         await WrongFileStopsTheFirstStageAsync();
         await FirstDeploymentAppliesAllAsync();
@@ -67,7 +67,7 @@ public sealed class ClusterFolderTests : Story
         await RefusedFileLeavesTheClusterAsItWasAsync();
         await ChangedTemplateRemovedPolicyAndHandMadeRoleAsync();
         await ChangesByHandAreNoticedAsync();
-        await WarningsStandUnderTheFolderAndAreNoChangeAsync();
+        await WarningsAppearUnderTheFolderAndAreNoChangeAsync();
         await DeletedFolderRemovesOnlyOursAsync();
     }
 
@@ -176,7 +176,7 @@ public sealed class ClusterFolderTests : Story
         Write("cluster/roles/intern.yml", "cluster: [monitor]");
         Write("cluster/users.yml", _page.Files["cluster/users.yml"] + "bob: {roles: [watcher], initial_password: 'ssm:secrets/bob'}");
         Assert.Contains("update role watcher: it was changed in the cluster\n    cluster: all → monitor\n", (await PlanAsync()).Declared);
-        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
+        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
         Assert.Contains("secrets/bob is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
@@ -189,7 +189,7 @@ public sealed class ClusterFolderTests : Story
         Assert.Contains("[\"monitor\"]", await GetAsync("/_security/role/watcher"));
     }
 
-    private async Task WarningsStandUnderTheFolderAndAreNoChangeAsync()
+    private async Task WarningsAppearUnderTheFolderAndAreNoChangeAsync()
     {
         Write("cluster/ingest/zip.yml", "processors: [set: {field: zip, value: 007}]");
         var plan = await PlanAsync();
@@ -198,7 +198,7 @@ public sealed class ClusterFolderTests : Story
         Assert.DoesNotContain("warning", plan.Image);
 
         Write("artifacts/plan.json", JsonSerializer.Serialize(plan.Kept, PlanJson.Default.KeptPlan));
-        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync("artifacts/plan.json", default));
+        var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
         Assert.StartsWith("warning: ", compared.Declared);
         Assert.False(compared.Changes);
     }
@@ -221,7 +221,8 @@ public sealed class ClusterFolderTests : Story
 
     private async Task<StageOutcome> DeployAsync() => (await Lab.DeployAsync()).Outcomes["RollService"];
 
-    private Task<DeploymentPlan> PlanAsync() => Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
+    private Task<DeploymentPlan> PlanAsync() =>
+        Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default));
 
     private async Task PutAsync(string path, string body)
     {

@@ -7,7 +7,7 @@ namespace Quorum.Stories.Declarations;
 /// <summary>
 /// Tests that Deploy can apply the definitions that Plan accepts. If Plan misses an error, Deploy must fail early or undo its changes.
 /// </summary>
-public sealed class NodeAsJudgeTests : Story
+public sealed class NodeAsJudgeTests : LabScenario
 {
     private const string Unknown = "{index_patterns: odd, template: {mappings: {properties: {a: {type: nothing}}}}}";
 
@@ -62,7 +62,7 @@ public sealed class NodeAsJudgeTests : Story
     [InlineData("xpack.license.self_generated.type: basic", true)]
     [InlineData("# xpack.license.self_generated.type: trial", true)]
     [InlineData("xpack.license: {self_generated: {type: trial}}", false)]
-    public async Task Licence_SaidAloud_CountsOnlyAsATrial(string line, bool isRefused)
+    public async Task Licence_SetExplicitly_CountsOnlyAsATrial(string line, bool isRefused)
     {
         Cluster.PutCase("basic-said-aloud");
         var before = await File.ReadAllTextAsync(Lab.ConfigPath);
@@ -117,7 +117,7 @@ public sealed class NodeAsJudgeTests : Story
     }
 
     [Fact]
-    public async Task Refusal_ThatANewPluginMayCure_IsOnlyAWarning()
+    public async Task Refusal_ThatANewPluginMayFix_IsOnlyAWarning()
     {
         Cluster.Put(("index-templates/odd.yml", Unknown));
         var plugins = Lab.At("images/elasticsearch/plugins.txt");

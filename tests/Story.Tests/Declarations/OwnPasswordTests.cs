@@ -5,7 +5,7 @@ using Quorum.Stories.Logins;
 namespace Quorum.Stories.Declarations;
 
 /// <summary>A person without AWS permissions gets a login, and Quorum does not reset a password that the person has changed.</summary>
-public sealed class OwnPasswordTests : Story
+public sealed class OwnPasswordTests : LabScenario
 {
     private const string Chosen = "only ada knows this", Ada = "Reader --reader-name ada";
 
@@ -57,7 +57,7 @@ public sealed class OwnPasswordTests : Story
     }
 
     [Fact]
-    public async Task Password_ChangedBeforeTheEntryAllowsIt_IsKeptByWhatThePlanSays()
+    public async Task Password_ChangedBeforeTheEntryAllowsIt_IsKeptByFollowingThePlansAdvice()
     {
         using var logins = await LabLogins.OfAsync(Lab);
         Cluster.Put(("users.yml", "ada: {roles: [viewer]}"));

@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Declarations;
 
 /// <summary>Files that people bring from other tools and older clusters.</summary>
-public sealed class PastedFileTests : Story
+public sealed class PastedFileTests : LabScenario
 {
     private const string Options = "images/elasticsearch/config/jvm.options.d/gc.options", Policy = "cluster/slm/own.yml";
     private const string Schedule = "name: own\nrepository: quorum\nschedule: 0 30 2 * * ?";

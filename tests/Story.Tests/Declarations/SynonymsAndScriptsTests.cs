@@ -4,7 +4,7 @@ using Quorum.Stories.Real.Roles;
 namespace Quorum.Stories.Declarations;
 
 /// <summary>Tests synonym sets and stored scripts that are declared as files in <c>cluster/</c>.</summary>
-public sealed class SynonymsAndScriptsTests : Story
+public sealed class SynonymsAndScriptsTests : LabScenario
 {
     private const string Set = "/_synonyms/shop-words", SetFile = "synonyms/shop-words.json";
     private const string Script = """{"script":{"lang":"painless","source":"ctx.seen = true"}}""";
@@ -77,7 +77,7 @@ public sealed class SynonymsAndScriptsTests : Story
     }
 
     [Fact]
-    public async Task Both_MadeByHand_AreExportedWholeAndThenOnlyAdopted()
+    public async Task Both_CreatedByHand_AreExportedCompletelyAndThenOnlyAdopted()
     {
         await Cluster.SendAsync(Set, Rules(30));
         await Cluster.SendAsync("/_scripts/find", """{"script":{"lang":"mustache","source":{"size":"{{size}}"}}}""");

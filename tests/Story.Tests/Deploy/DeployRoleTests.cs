@@ -43,9 +43,9 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     /// <summary>A new call must be made in the run, so that it is checked too.</summary>
     [Fact]
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
-        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and WayOutTests check these.
+        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and OutageRecoveryTests check these.
         // The embedded AWS has neither S3 nor KMS. The tests of the stack and of backups make their calls, and DescribeSnapshots.
-        // FormerZoneTests reads the connections of VPC endpoints as the deploy role.
+        // PreviousZoneTests reads the connections of VPC endpoints as the deploy role.
         "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
             + "DescribeDhcpOptions DescribeSnapshots DescribeVolumeStatus DescribeVpcEndpointConnections "
             + "DescribeVpcs GetBucketVersioning GetConsoleOutput "

@@ -12,7 +12,7 @@ using Quorum.Stories.Roll;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>The main job from end to end: the stages against the process of the embedded AWS, over the wire.</summary>
-public sealed class DeployTests : Story
+public sealed class DeployTests : LabScenario
 {
     private const string Conditions = "Conditions";
 
@@ -44,7 +44,7 @@ public sealed class DeployTests : Story
         Assert.NotEqual(Fact(first["PushToEcr"], "digest"), Fact(changed["PushToEcr"], "digest"));
         Assert.All(rolled.Report!.Sets, set => Assert.Single(set.Select(slot => slot[3]).Distinct()));
         Assert.Empty(tasks.Intersect(await Lab.TasksAsync()));
-        var ended = (await Lab.EndedAsync()).ToLookup(task => task.Group == "family:quorum-test-pull");
+        var ended = (await Lab.StoppedTasksAsync()).ToLookup(task => task.Group == "family:quorum-test-pull");
         Assert.Equal(6, ended[true].Select(task => task.ContainerInstanceArn).Distinct().Count());
         Assert.True(ended[true].Max(pull => pull.StoppedAt) <= ended[false].Min(slot => slot.StoppingAt), "a slot stopped before them");
         var proof = rolled.Proof;
@@ -66,7 +66,7 @@ public sealed class DeployTests : Story
 
         Assert.Equal("rolled back", ended.Report.Outcome);
         Assert.Contains("no.such.setting", ended.Message);
-        Assert.All(await Lab.EndedAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
+        Assert.All(await Lab.StoppedTasksAsync(), task => Assert.DoesNotContain("no.such.setting", $"{task.Containers[0].Reason}"));
         var after = await Lab.TasksAsync();
         var touched = Assert.Single(ended.Report.Touched);
         Assert.Equal(before.Where(task => !task.Contains($":{touched} ")), after.Where(task => !task.Contains($":{touched} ")));

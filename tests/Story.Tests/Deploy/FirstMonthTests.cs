@@ -7,7 +7,7 @@ using Quorum.Stories.Snapshots;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>Covers mistakes that users may make when they follow the task pages. Quorum reports each mistake before it does harm.</summary>
-public sealed class FirstMonthTests : Story
+public sealed class FirstMonthTests : LabScenario
 {
     private const string Images = "images/elasticsearch/", OfStaging = "elasticsearch.staging.yml";
     private const string Keystore = "Keystore --keystore-setting s3.client.other.secret_key", Secret = "not-for-any-log";
@@ -110,7 +110,7 @@ public sealed class FirstMonthTests : Story
     }
 
     [Fact]
-    public async Task Secret_FromAPipe_IsStoredWhole()
+    public async Task Secret_FromAPipe_IsStoredCompletely()
     {
         using var writer = new AnonymousPipeServerStream(PipeDirection.Out);
         var path = $"/dev/fd/{writer.GetClientHandleAsString()}";
@@ -152,7 +152,7 @@ public sealed class FirstMonthTests : Story
     }
 
     [Fact]
-    public async Task Search_ByPost_IsToldTheWayWithoutConsent()
+    public async Task Search_ByPost_SuggestsARequestThatNeedsNoConsent()
     {
         const string search = """Curl /books/_search --curl-as elastic --curl-body {"size":1}""";
         await Lab.CreateIndexAsync("books");

@@ -11,7 +11,7 @@ namespace Quorum.Stories.Deploy;
 
 [FromNothing]
 [NeedsProcess("the port of Connect", Tier.Scheduled)]
-public sealed class FirstYearTests : Story
+public sealed class FirstYearTests : LabScenario
 {
     private const string Deploy = "./build.sh Deploy --profile prod", Indices = "/_cat/indices?v&s=store.size:desc";
     private const string Shop = "./build.sh Application --profile prod --application-name shop";
@@ -53,7 +53,8 @@ public sealed class FirstYearTests : Story
         old.Copy.Configure(("VolumeSize", "200"), ("BaseImage", Page.Given(registry.Arguments, "BaseImage")!));
         await old.RunAsync(_page.Take("./build.sh PinBaseImage"));
         var plan = await old.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), old.By(_page.Take("./build.sh Plan --profile prod")));
+            (context, _) =>
+                new DeploymentPlanner(context).CreateAsync(null, default), old.By(_page.Take("./build.sh Plan --profile prod")));
         Assert.Contains("8.17.2", plan.Roll);
         Assert.Contains("left alone: user shop", plan.Declared);
         var (outcomes, rolled) = await old.DeployAsync(old.By(_page.Take(Deploy)));

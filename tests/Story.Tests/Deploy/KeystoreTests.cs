@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Stories.Deploy;
 
-public sealed class KeystoreTests : Story
+public sealed class KeystoreTests : LabScenario
 {
     private const string Slack = "xpack.notification.slack.account.ops.secure_url", Secret = "not-for-any-log";
 

@@ -16,7 +16,7 @@ namespace Quorum.Stories.Deploy;
 /// Covers problems of a first deployment: instances that do not launch, DNS names that do not exist yet, and no connection to the cluster.
 /// </summary>
 [FromNothing]
-public sealed class NewAccountTests : Story
+public sealed class NewAccountTests : LabScenario
 {
     private const string NoCapacity = "do not have sufficient m6i.large capacity";
 
@@ -24,7 +24,7 @@ public sealed class NewAccountTests : Story
 
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
-    public async Task Deploy_WhenTheUsersCannotBeMade_FailsAfterTheRoll()
+    public async Task Deploy_WhenTheUsersCannotBeCreated_FailsAfterTheRoll()
     {
         await Lab.DeployAsync();
         await Lab.OpenZonesAsync(false, "abc");
@@ -63,7 +63,7 @@ public sealed class NewAccountTests : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Deploy_WhenEc2RefusesTheInstances_GivesAwssReason()
+    public async Task Deploy_WhenEc2RefusesTheInstances_ReportsAwssReason()
     {
         var settings = await ProvisionAsync(Lab.Settings);
         await Lab.OpenZonesAsync(false, "abc");
@@ -83,7 +83,7 @@ public sealed class NewAccountTests : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Status_OfASlotWithoutAnInstance_GivesAwssReason()
+    public async Task Status_OfASlotWithoutAnInstance_ReportsAwssReason()
     {
         await Lab.DeployAsync();
         var instances = await Lab.InstancesAsync("running");

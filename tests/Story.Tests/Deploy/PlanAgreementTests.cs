@@ -52,7 +52,7 @@ public sealed class PlanAgreementTests
     }
 
     [Fact]
-    public async Task Plan_WithTheReadOnlyRole_NamesTheGuardsThatItCannotAsk()
+    public async Task Plan_WithTheReadOnlyRole_NamesTheGuardsThatItCannotCheck()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed.With(("InfraOptions", StackChange.WithGitHub)));
 
@@ -81,7 +81,7 @@ public sealed class PlanAgreementTests
     }
 
     [Fact]
-    public async Task Plan_OfANewKibana_SaysThatItsGuardIsNotChecked()
+    public async Task Plan_OfANewKibana_ReportsThatItsGuardIsNotChecked()
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);
         lab.Copy.Configure(("Kibana", "true"));

@@ -16,7 +16,7 @@ namespace Quorum.Stories.Deploy;
 /// <summary>
 /// Tests the runbooks. Each test causes a failure on the embedded AWS, then recovers the cluster with the runbook's commands.
 /// </summary>
-public sealed class RunbookTests : Story
+public sealed class RunbookTests : LabScenario
 {
     private const string Folder = "docs/runbooks/";
 
@@ -64,7 +64,7 @@ public sealed class RunbookTests : Story
         Lab.ConfigureRecovery("54mb");
         await Lab.StrikeAsync("es-c1", "cut");
         await Lab.UntilAsync(status => !Lab.Slot(status, "es-c1").InCluster);
-        var plan = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default));
+        var plan = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default));
         Assert.Contains("blocked now by", plan.Roll, StringComparison.Ordinal);
         Assert.Contains("es-c1", plan.Roll, StringComparison.Ordinal);
 
@@ -90,7 +90,7 @@ public sealed class RunbookTests : Story
     /// <summary>Requests through Systems Manager normally use the bastion. In this test, the bastion was in the lost zone.</summary>
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
-    public async Task BastionsZoneLost_ASlotAnswersUntilTheNextBastionDoes()
+    public async Task BastionsZoneLost_ASlotRespondsUntilTheNextBastionDoes()
     {
         var ssm = Lab.Settings with { Access = "ssm" };
         var bastion = (await Lab.BastionAsync())!;
@@ -102,16 +102,16 @@ public sealed class RunbookTests : Story
         var status = await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
         Assert.Equal(2, status.Zones.SelectMany(zone => zone.Slots).Count(slot => slot.InCluster));
         var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), ssm);
+            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), ssm);
         Assert.Contains($"es-{lost[^1]}1", plan.Roll, StringComparison.Ordinal);
-        Assert.Contains("quorum:slot", (await Lab.LastAskedAsync()).Tags.Select(tag => tag.Key));
+        Assert.Contains("quorum:slot", (await Lab.LastSsmTargetAsync()).Tags.Select(tag => tag.Key));
 
         await Lab.OpenZonesAsync(true, "abc".Replace($"{lost[^1]}", ""));
         Amazon.EC2.Model.Instance? next;
         while ((next = await Lab.BastionAsync()) is null) await Lab.PauseAsync();
         Assert.NotEqual(lost, next.Placement.AvailabilityZone);
         do await Lab.OnClusterAsync((_, cluster) => cluster.StatusAsync(default), ssm);
-        while ((await Lab.LastAskedAsync()).InstanceId != next.InstanceId);
+        while ((await Lab.LastSsmTargetAsync()).InstanceId != next.InstanceId);
 
         await Lab.OpenZonesAsync(true, "abc");
         await Lab.UntilAsync(back =>
@@ -131,7 +131,7 @@ public sealed class RunbookTests : Story
         Lab.Copy.Configure(("VolumeSize", "1000"));
         var larger = Lab.By(page.Take("./build.sh Plan --profile prod"));
         var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), larger);
+            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), larger);
         Assert.Contains("to change", plan.Infra, StringComparison.Ordinal);
         var tasks = await Lab.TasksAsync();
         var provision = Lab.By(page.Take("./build.sh ProvisionInfra --profile prod"));

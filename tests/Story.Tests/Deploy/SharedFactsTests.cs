@@ -6,14 +6,14 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Deploy;
 
 /// <summary>A run does not repeat a request to AWS, but never bases a decision on an outdated response.</summary>
-public sealed class SharedFactsTests : Story
+public sealed class SharedFactsTests : LabScenario
 {
     /// <summary>Half the number of AWS calls that release 1.3.0 made.</summary>
     private const int MostCalls = 105;
 
     [Fact]
     [FromNothing(slotsPerZone: 2)]
-    public async Task Commands_OnAnUnchangedCluster_RepeatNoQuestion()
+    public async Task Commands_OnAnUnchangedCluster_RepeatNoRequest()
     {
         await Lab.MustAsync("Deploy");
         using var recording = new Recording(Lab, "unchanged");

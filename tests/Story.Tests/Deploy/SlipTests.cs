@@ -12,19 +12,19 @@ namespace Quorum.Stories.Deploy;
 
 /// <summary>Tests user mistakes that could destroy a cluster. The cluster has six slots and contains documents.</summary>
 [FromNothing(slotsPerZone: 2)]
-public sealed class SlipTests : Story
+public sealed class SlipTests : LabScenario
 {
     private const int Documents = 20;
     private const string Index = "books", Allowed = "es-a2-data+es-b2-data+es-c2-data";
     private static readonly string[] Fewer = ["Deploy", "--slots-per-zone", "1"];
 
-    internal static readonly RealTrial Slips = RealTrial.Of<SlipTests>(
+    internal static readonly EndToEndTest Slips = EndToEndTest.Of<SlipTests>(
         "slips", "--dry-run 1, node.roles without master, fewer slots with --allow: no document lost, a master throughout",
-        story => story.Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument());
+        story => story.Slips_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument());
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Slips_OneAfterTheOther_StopNoNodeAndTheWayOutLosesNoDocument()
+    public async Task Slips_OneAfterTheOther_StopNoNodeAndTheAdviceLosesNoDocument()
     {
         await Lab.MustDeployAsync();
         var client = await Lab.ClientAsync();
@@ -36,7 +36,7 @@ public sealed class SlipTests : Story
         await DryRunsAndRolesAsync();
         await MastersStayAsync();
         await ImpossibleShapeAsync();
-        await TakenBackHalfWayAsync(client);
+        await RevertedHalfwayAsync(client);
 
         await client.DeleteIndexAsync("wide", default);
         await ExcludeAsync(client, "es-*1");
@@ -99,7 +99,7 @@ public sealed class SlipTests : Story
         await Lab.SendAsync(refused);
     }
 
-    private async Task TakenBackHalfWayAsync(ElasticsearchClient client)
+    private async Task RevertedHalfwayAsync(ElasticsearchClient client)
     {
         await Lab.InterruptAsync(Lab.By(Fewer).WithInfraOptions($"allow={Allowed}"), "drain es-a2");
         Assert.Empty((await client.ShutdownsAsync(default))!);

@@ -15,7 +15,7 @@ namespace Quorum.Stories.Deploy;
 
 /// <summary>Tests the embedded AWS after an update of Quorum, and in a checkout that was copied, moved or deleted.</summary>
 [NeedsProcess("the process of the embedded AWS")]
-public sealed class TakeOverTests : Story
+public sealed class TakeOverTests : LabScenario
 {
     private const string Index = "books";
 
@@ -54,13 +54,13 @@ public sealed class TakeOverTests : Story
 
         await Lab.MustAsync("Deploy");
 
-        Assert.All(await ClusterCertificates.EndsAsync(Lab), ends => Assert.True(ends > due.AddDays(300)));
+        Assert.All(await ClusterCertificates.ExpiriesAsync(Lab), ends => Assert.True(ends > due.AddDays(300)));
         Assert.Equal(20, await ClusterCertificates.CountAsync(application, Index));
     }
 
     [Fact]
     [FromNothing]
-    public async Task Checkout_CopiedThenMovedThenUpdated_GoesOnWithItsDataAndLeavesTheOriginalAlone()
+    public async Task Checkout_CopiedThenMovedThenUpdated_ContinuesWithItsDataAndLeavesTheOriginalAlone()
     {
         var original = Lab;
         await using var copy = await Lab.OpenAsync(Shape.Empty, Place.Process);
@@ -73,13 +73,13 @@ public sealed class TakeOverTests : Story
         CopyFiles(original.Copy.LocalFolder, copy.Copy.LocalFolder);
         var down = await new LocalDownCommand(Forget: false).RunOnAsync(LocalCloudProcess.Locate(copy.Settings));
         Assert.Equal(StageResult.Unchanged, down.Result);
-        await GoesOnAsync(copy);
+        await ContinuesAsync(copy);
         await WriteAsync(copy, "2");
         Assert.Equal((first.Pid, 1, 2), ((await HealthAsync(original)).Pid, await CountAsync(original), await CountAsync(copy)));
 
         Directory.Move(copy.Copy.At(".nuke/temp"), moved.Copy.At(".nuke/temp"));
         moved.Copy.Configure(("LocalPort", $"{copy.Copy.Port}"));
-        await GoesOnAsync(moved);
+        await ContinuesAsync(moved);
         Assert.Equal(2, await CountAsync(moved));
 
         var other = await RunAnotherVersionAsync(original, first.Modules![0]);
@@ -92,7 +92,7 @@ public sealed class TakeOverTests : Story
 
     [Fact]
     [FromNothing]
-    public async Task Checkout_Deleted_ItsEmbeddedAwsEndsByItself()
+    public async Task Checkout_Deleted_ItsEmbeddedAwsExitsByItself()
     {
         await UpAsync(Lab);
         using var process = Process.GetProcessById(Lab.Copy.CloudPid!.Value);
@@ -109,7 +109,7 @@ public sealed class TakeOverTests : Story
     /// </summary>
     [Fact]
     [FromNothing]
-    public async Task Checkout_DeletedAndClonedAgain_EndsTheProcessOfTheDeletedOneAndNoOther()
+    public async Task Checkout_DeletedAndClonedAgain_StopsTheProcessOfTheDeletedOneAndNoOther()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "it is found through /proc");
         Lab.Copy.Write("Quorum.LocalCloud.dll", "echo listening; read line");
@@ -130,7 +130,7 @@ public sealed class TakeOverTests : Story
         }
     }
 
-    private static async Task GoesOnAsync(Lab lab)
+    private static async Task ContinuesAsync(Lab lab)
     {
         var (outcomes, _) = await lab.DeployAsync();
         // PushToEcr is not checked: it attaches a new SBOM, because the SBOM contains the registry's port.

@@ -4,7 +4,7 @@ namespace Quorum.Stories.Deploy;
 /// Follows the pages in <c>docs/tasks</c> on an in-memory cluster. Team.Tests follows the same pages in a repository created by <c>New</c>.
 /// </summary>
 [FromNothing]
-public sealed class TaskPageTests : Story
+public sealed class TaskPageTests : LabScenario
 {
     /// <summary>For each commit, the Test tier runs a third of the pages.</summary>
     public static IEnumerable<TheoryDataRow<string>> Pages => TaskPage.Names.Select(

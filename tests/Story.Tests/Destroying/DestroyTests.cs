@@ -10,7 +10,7 @@ using Quorum.Pipeline;
 namespace Quorum.Stories.Destroying;
 
 /// <summary>A cluster that is destroyed and deployed again has its data if the volumes were kept. Otherwise it starts empty.</summary>
-public sealed class DestroyTests : Story
+public sealed class DestroyTests : LabScenario
 {
     private static readonly string[] Volumes = ["es-a1-data", "es-b1-data", "es-c1-data"];
 

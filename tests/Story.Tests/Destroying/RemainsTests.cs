@@ -6,7 +6,7 @@ using Quorum.Stories.Stack;
 namespace Quorum.Stories.Destroying;
 
 /// <summary>Destroy lists the remaining resources. It prints commands to delete them only when no data is kept.</summary>
-public sealed class RemainsTests : Story
+public sealed class RemainsTests : LabScenario
 {
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName}", Volumes = "es-a1-data+es-b1-data+es-c1-data";
     private const string Everything = $"{Destroy} --delete-data {Volumes}+snapshot-bucket";

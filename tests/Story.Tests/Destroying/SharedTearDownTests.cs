@@ -15,7 +15,7 @@ namespace Quorum.Stories.Destroying;
 [FromNothing]
 [Trait("Weight", "24")]
 [NeedsProcess("Pulumi's CLI", Tier.Scheduled)]
-public sealed class SharedTearDownTests : Story
+public sealed class SharedTearDownTests : LabScenario
 {
     private const string First = Lab.ClusterName, Second = $"{First}-2", Options = $"{OnAws.Backend};loadBalancer=false;natGateways=one";
     private const string OfOtherRegion = $"s3://{BackedUp.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";

@@ -7,7 +7,7 @@ using Quorum.Snapshots;
 namespace Quorum.Stories.Drills;
 
 /// <summary>Drills over the wire on simulated nodes; TestContainers does the same on real ones.</summary>
-public sealed class DrillRunTests : Story
+public sealed class DrillRunTests : LabScenario
 {
     [Theory]
     [InlineData("node")]

@@ -13,7 +13,7 @@ namespace Quorum.Stories.Guards;
 /// A confirmation applies only to the exact name that it specifies. A parameter file cannot supply a confirmation that is meant for a
 /// single run.
 /// </summary>
-public sealed class ConsentTests : Story
+public sealed class ConsentTests : LabScenario
 {
     /// <summary>The lab's settings as if they came from the command line instead of a file.</summary>
     private QuorumSettings Typed => Lab.Settings with { Origin = null };
@@ -80,7 +80,7 @@ public sealed class ConsentTests : Story
     }
 
     [Fact]
-    public async Task Removal_ConfirmedInAFile_PassesOnlyAtADeskAndWithoutAChangeOfAccess()
+    public async Task Removal_ConfirmedInAFile_PassesOnlyAtAWorkstationAndWithoutAChangeOfAccess()
     {
         Lab.PutOption("logRetentionDays", "7");
         Lab.PutOption("allow", "stack-removals");
@@ -137,7 +137,7 @@ public sealed class ConsentTests : Story
     }
 
     [Fact]
-    public async Task Login_EndedByAnUncommittedEdit_DoesNotReturnWhenTheEditIsDiscarded()
+    public async Task Login_DisabledByAnUncommittedEdit_DoesNotReturnWhenTheEditIsDiscarded()
     {
         Lab.Copy.Write("cluster/users.json", """{"ada":{"read":["a"]}}""");
         var commit = Lab.Commit("Add a user");

@@ -10,23 +10,23 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Guards;
 
-public sealed class DataGuardTests : Story
+public sealed class DataGuardTests : LabScenario
 {
     private const string NewVolume = $"WipeSlot --slot-to-wipe es-a1 --new-volume --confirm {Lab.ClusterName}";
 
     [Fact]
-    public async Task OtherCopies_WithoutTheOnlyCopyOfOneShard_AreNotWhole()
+    public async Task OtherCopies_WithoutTheOnlyCopyOfOneShard_AreNotComplete()
     {
         await Lab.FillAsync("replicated", documents: 1, replicas: 2);
         await Lab.FillAsync("single", documents: 1, replicas: 0);
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var copies = new OtherCopies(context);
 
-        Assert.True(await copies.AreWholeAsync([], Lab.Cancellation));
-        Assert.False(await copies.AreWholeAsync([await Lab.SlotOfAsync("single")], Lab.Cancellation));
+        Assert.True(await copies.AreCompleteAsync([], Lab.Cancellation));
+        Assert.False(await copies.AreCompleteAsync([await Lab.SlotOfAsync("single")], Lab.Cancellation));
 
         await Lab.SendAsync("PUT", "/nowhere?wait_for_active_shards=0", """{"settings":{"index.routing.allocation.require._name":"x"}}""");
-        Assert.False(await copies.AreWholeAsync([], Lab.Cancellation));
+        Assert.False(await copies.AreCompleteAsync([], Lab.Cancellation));
     }
 
     [Fact]

@@ -7,12 +7,12 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Stories.Guards;
 
 /// <summary>The restore drill detects a restored index that differs from the original.</summary>
-public sealed class DrillGuardTests : Story
+public sealed class DrillGuardTests : LabScenario
 {
     private const string Event = """{"@timestamp":"2027-01-01T00:00:00Z"}""";
 
     [Fact]
-    public async Task Index_RestoredWithOneChangedDocument_FailsTheDrillAndKeepsTheWholeSnapshot()
+    public async Task Index_RestoredWithOneChangedDocument_FailsTheDrillAndKeepsTheCompleteSnapshot()
     {
         await Lab.SendAsync("PUT", "/books/_doc/1?refresh=true", """{"title":"right"}""");
         await Lab.SendAsync("PUT", "/_snapshot/quorum/quorum-drill-whole?wait_for_completion=true", "{}");

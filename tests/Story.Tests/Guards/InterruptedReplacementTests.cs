@@ -7,7 +7,7 @@ using Quorum.Testing.Machine;
 
 namespace Quorum.Stories.Guards;
 
-public sealed class InterruptedReplacementTests : Story
+public sealed class InterruptedReplacementTests : LabScenario
 {
     [Fact]
     public async Task SpotInstance_OfAnInterruptedRoll_IsTerminatedOnlyOnceItsSlotIsStoppedAndItsGroupSwitched()

@@ -8,10 +8,10 @@ using Quorum.Running;
 
 namespace Quorum.Stories.Guards;
 
-public sealed class RollbackGuardTests : Story
+public sealed class RollbackGuardTests : LabScenario
 {
     [Fact]
-    public async Task Rejection_OfTheRollThatWasTakenBack_OutlastsAnOlderCommitWithOtherContent()
+    public async Task Rejection_OfTheRollThatWasRolledBack_OutlastsAnOlderCommitWithOtherContent()
     {
         var older = Lab.Commit("Begin");
         Lab.ConfigureRecovery("70mb");
@@ -63,6 +63,6 @@ public sealed class RollbackGuardTests : Story
         public override Task<StageOutcome> PreviewAsync(CommandRun run) => throw new NotSupportedException();
 
         public override async Task<StageOutcome> RunAsync(CommandRun run) =>
-            (await new StandingRollback(Next, await run.ClusterAsync()).RollAsync(run, Name)).Outcome;
+            (await new RollbackInEffect(Next, await run.ClusterAsync()).RollAsync(run, Name)).Outcome;
     }
 }

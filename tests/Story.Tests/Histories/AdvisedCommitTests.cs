@@ -4,7 +4,7 @@ using Quorum.Stories.Outages;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Quorum never advises switching to a commit that lacks a deployed change.</summary>
-public sealed class AdvisedCommitTests : Story
+public sealed class AdvisedCommitTests : LabScenario
 {
     private const string DryRunFirst = "after checking ./build.sh Deploy --dry-run";
 
@@ -28,7 +28,7 @@ public sealed class AdvisedCommitTests : Story
         foreach (var command in PrintedAdvice.AllCommands(advice.Line)) await Lab.MustAsync(command);
 
         Assert.Equal(["es-a1", "es-b1", "es-d1"], Lab.Slots(await Lab.StatusAsync()).Select(slot => slot.Name));
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
     }
 
     /// <param name="release">Null for a release before 1.3.0, which recorded only the commit.</param>

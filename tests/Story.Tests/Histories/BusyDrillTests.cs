@@ -6,7 +6,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Stories.Histories;
 
-public sealed class BusyDrillTests : Story
+public sealed class BusyDrillTests : LabScenario
 {
     /// <summary>The nightly workflow opens no GitHub issue when another run's lock blocks the drill.</summary>
     [Fact]

@@ -7,7 +7,7 @@ using Quorum.LocalCloud.Ssm;
 
 namespace Quorum.Stories.Histories;
 
-internal enum Desk { Ann, Ben }
+internal enum Workstation { Ann, Ben }
 
 /// <summary>
 /// Simulates two workstations and the main branch's CI job, which share one cluster. They take turns using the lab's only checkout.
@@ -72,11 +72,11 @@ internal sealed class Crew(Lab lab)
     /// Runs a command on a workstation. The deployment record identifies a workstation by a hash of its folder, so the second workstation
     /// is simulated by temporarily changing that hash.
     /// </summary>
-    public async Task<LabRun> AtAsync(Desk desk, string command)
+    public async Task<LabRun> AtAsync(Workstation desk, string command)
     {
-        if (desk == Desk.Ben) SwapTheDesks();
+        if (desk == Workstation.Ben) SwapTheWorkstations();
         var run = await lab.RunAsync(command);
-        if (desk == Desk.Ben) SwapTheDesks();
+        if (desk == Workstation.Ben) SwapTheWorkstations();
         return run;
     }
 
@@ -95,7 +95,7 @@ internal sealed class Crew(Lab lab)
     public void RecordAsTheLastRelease() => Rewrite(text =>
         Regex.Replace(text, "\"(manifest|history|beforeRejected)\"", "\"unknown-$1\"").Replace(QuorumRelease.Own, "1.3.0"));
 
-    private void SwapTheDesks() =>
+    private void SwapTheWorkstations() =>
         Rewrite(text => Regex.Replace(text, @"(?<=edited-in )\w+", place => string.Concat(place.Value.Reverse())));
 
     private void ChangeUsers(Action<JsonObject> change)

@@ -4,7 +4,7 @@ using Quorum.Stories.Outages;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Deploy adds and removes logins without waiting for the roll.</summary>
-public sealed class EarlyLoginTests : Story
+public sealed class EarlyLoginTests : LabScenario
 {
     private const int Works = 200, Refused = 401;
 
@@ -50,7 +50,7 @@ public sealed class EarlyLoginTests : Story
     }
 
     [Fact]
-    public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsTheFormerLogin()
+    public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsThePreviousLogin()
     {
         using var logins = await LabLogins.OfAsync(Lab);
         Lab.Copy.Write("cluster/roles/watch.json", """{"cluster":["privilege_of_a_later_version"]}""");

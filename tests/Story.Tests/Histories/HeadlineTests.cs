@@ -5,14 +5,14 @@ using Quorum.Reporting;
 namespace Quorum.Stories.Histories;
 
 /// <summary>The first line of a summary says what happened to which cluster, at which commit.</summary>
-public sealed class HeadlineTests : Story
+public sealed class HeadlineTests : LabScenario
 {
     private const string Cluster = Lab.ClusterName;
 
     private string Headline => Lab.LastReport().Headline;
 
     [Fact]
-    public async Task Smoke_ThatFindsDrift_SaysSoAtTheDeployedCommit()
+    public async Task Smoke_ThatFindsDrift_ReportsItAtTheDeployedCommit()
     {
         Lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");
         var deployed = Commit("Add a pipeline");
@@ -42,7 +42,7 @@ public sealed class HeadlineTests : Story
     }
 
     [Fact]
-    public async Task Deploy_OfARefusedRemoval_SaysThatTheClusterIsUnchanged()
+    public async Task Deploy_OfARefusedRemoval_ReportsThatTheClusterIsUnchanged()
     {
         var older = Lab.Commit("Start");
         Lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");
@@ -59,7 +59,7 @@ public sealed class HeadlineTests : Story
     /// <summary>A deployment that has stopped a node must not claim that it stopped "before it changed the cluster".</summary>
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Deploy_ThatEndsBadlyAfterAChange_SaysHowFarItCame()
+    public async Task Deploy_ThatFailsAfterAChange_ReportsHowFarItCame()
     {
         var commit = $"{Commit("Start")} with uncommitted changes";
         var good = Lab.BreakConfiguration();

@@ -8,7 +8,7 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Tests the recorded deployment history and the History target.</summary>
-public sealed class HistoryTests : Story
+public sealed class HistoryTests : LabScenario
 {
     internal override Shape Shape => Crew.Start;
 

@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Histories;
 
 /// <summary>A push does not revert a deployed setting or file that its git history never contained.</summary>
-public sealed class HotfixTests : Story
+public sealed class HotfixTests : LabScenario
 {
     private const string Queue = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
 

@@ -9,7 +9,7 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Histories;
 
 /// <summary>The pipeline does not undo an on-call engineer's changes.</summary>
-public sealed class OnCallTests : Story
+public sealed class OnCallTests : LabScenario
 {
     private const string Confirm = $"--confirm {Lab.ClusterName}";
 
@@ -50,7 +50,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheCure()
+    public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheFix()
     {
         Lab.Git("switch", "--create", "hotfix");
         Crew.Retain(days: 365);
@@ -88,7 +88,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Rollback_ThenPushesAndARenewal_StandsUntilAPersonSaysSo()
+    public async Task Rollback_ThenPushesAndARenewal_StaysInEffectUntilOverridden()
     {
         var good = await DigestAsync();
         var bad = await Crew.PushAsync(() => Lab.ConfigureRecovery("70mb"));
@@ -213,7 +213,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Consent_InAFileOrMisspelt_IsToldAndStillWorks()
+    public async Task Consent_InAFileOrMisspelt_IsReportedAndStillWorks()
     {
         Assert.Contains("nothing in this run needed --allow es-a1-dta", (await Lab.MustAsync("Deploy --allow es-a1-dta")).Output);
         Lab.Copy.Configure(("Confirm", Lab.ClusterName), ("DeleteData", "snapshot-bucket"));
@@ -223,7 +223,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Release_OlderThanWhatHasDeployed_ChangesNothingUnlessTold()
+    public async Task Release_OlderThanWhatHasDeployed_ChangesNothingUnlessAllowed()
     {
         Crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0").Replace("{\"stack\"", "{\"later\":[1],\"stack\""));
 
@@ -236,7 +236,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Deploy_AfterAFormerReleaseHasDeployed_NamesWhatThatTookBack()
+    public async Task Deploy_AfterAPreviousReleaseHasDeployed_NamesWhatThatReverted()
     {
         // Simulate an earlier release: its stack lacks an alarm and the release output, and it records the commit in an older format.
         var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
@@ -258,7 +258,7 @@ public sealed class OnCallTests : Story
     }
 
     [Fact]
-    public async Task Plan_ThatCutsARetention_SaysSoInItsFirstLine()
+    public async Task Plan_ThatCutsARetention_ReportsItInItsFirstLine()
     {
         await Crew.PushAsync(() => Crew.Retain(days: 365));
         await Lab.MustAsync("Deploy");

@@ -35,7 +35,7 @@ public sealed class PlanWordsTests
     [Theory]
     [InlineData("NodeGroups.Heap", "for a new heap size")]
     [InlineData("NodeGroups.Attributes", "for new attributes")]
-    public async Task Plan_OfANewTaskDefinition_SaysWhichSlotsRestartAndWhy(string edit, string why)
+    public async Task Plan_OfANewTaskDefinition_ReportsWhichSlotsRestartAndWhy(string edit, string why)
     {
         await using var lab = await Lab.OpenAsync(Shape.Empty);
         await KeepThePlanAsync(lab);
@@ -48,7 +48,7 @@ public sealed class PlanWordsTests
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Plan_OfAnOlderCommit_SaysThatItGoesBack()
+    public async Task Plan_OfAnOlderCommit_ReportsThatItRevertsCommits()
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);
         var older = lab.Commit("Start");

@@ -8,7 +8,7 @@ using Quorum.Stories.Kibana;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Tests which changes are allowed from a checkout that lacks the deployed commit, and which messages are printed.</summary>
-public sealed class RemovalGuardTests : Story
+public sealed class RemovalGuardTests : LabScenario
 {
     private const string Users = "cluster/users.json";
 
@@ -50,7 +50,7 @@ public sealed class RemovalGuardTests : Story
     }
 
     [Fact]
-    public async Task Definitions_FromAnOlderCommit_AreRefusedWhenSomethingEndsOrNothingCanBeRead()
+    public async Task Definitions_FromAnOlderCommit_AreRefusedWhenSomethingIsRemovedOrNothingCanBeRead()
     {
         var older = Lab.Commit("Begin");
         Lab.Copy.Write(Users, """
@@ -80,10 +80,10 @@ public sealed class RemovalGuardTests : Story
 
     [Fact]
     [FromNothing]
-    public async Task Checkout_BesideTheDeployedCommit_IsToldThatItGoesBackOnlyIfItDoes()
+    public async Task Checkout_BesideTheDeployedCommit_IsWarnedThatItRevertsCommitsOnlyIfItDoes()
     {
         // A preview also works while the embedded AWS is down.
-        Assert.Null(await WayBackAsync(isPreview: true));
+        Assert.Null(await RevertWarningAsync(isPreview: true));
 
         await Lab.MustAsync("LocalUp");
         var older = Lab.Commit("Begin");
@@ -91,7 +91,7 @@ public sealed class RemovalGuardTests : Story
         await NoteAsync();
 
         Lab.SwitchTo(older);
-        Assert.Contains("to the older commit", await WayBackAsync(isPreview: true), StringComparison.Ordinal);
+        Assert.Contains("to the older commit", await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
 
         // Without a stack there is nothing to lose.
         Assert.Empty(await InfraLostAsync());
@@ -99,19 +99,19 @@ public sealed class RemovalGuardTests : Story
         // The main branch represents the team's decision, so neither its workflow nor the preview of a pull request gets the warning.
         Lab.Commit("Go another way");
         const string diverged = "whose history does not include the deployed commit";
-        Assert.Contains(diverged, await WayBackAsync(isPreview: true), StringComparison.Ordinal);
-        Assert.Contains(diverged, await WayBackAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
-        Assert.Null(await WayBackAsync(isPreview: true, job: ("GITHUB_BASE_REF", "main")));
-        Assert.Null(await WayBackAsync(job: ("GITHUB_REF", "refs/heads/main")));
+        Assert.Contains(diverged, await RevertWarningAsync(isPreview: true), StringComparison.Ordinal);
+        Assert.Contains(diverged, await RevertWarningAsync(job: ("GITHUB_BASE_REF", "main")), StringComparison.Ordinal);
+        Assert.Null(await RevertWarningAsync(isPreview: true, job: ("GITHUB_BASE_REF", "main")));
+        Assert.Null(await RevertWarningAsync(job: ("GITHUB_REF", "refs/heads/main")));
 
         Lab.SwitchTo(deployed);
         Lab.Commit("Go further");
-        Assert.Null(await WayBackAsync());
+        Assert.Null(await RevertWarningAsync());
         Lab.MakeShallow();
-        Assert.Null(await WayBackAsync());
+        Assert.Null(await RevertWarningAsync());
 
         Directory.Delete(Lab.At(".git"), recursive: true);
-        Assert.Null(await WayBackAsync());
+        Assert.Null(await RevertWarningAsync());
         await NoteAsync();
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         Assert.Equal(deployed, (await context.Deployed.ReadAsync(Lab.Cancellation)).Stack?.Commit?.Id);
@@ -120,23 +120,23 @@ public sealed class RemovalGuardTests : Story
     /// <summary>The cancelled token aborts the call to AWS, which the SDK would otherwise retry in real time.</summary>
     [Fact]
     [FromNothing]
-    public async Task Deployment_WhileTheEmbeddedAwsIsDown_StillAsksForTheDeployedCommit()
+    public async Task Deployment_WhileTheEmbeddedAwsIsDown_StillReadsTheDeployedCommit()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var cancelled = new CancellationToken(canceled: true);
 
-        Assert.Null(await new RemovalGuard(context, null) { IsPreview = true }.WayBackAsync(cancelled));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new RemovalGuard(context, null).WayBackAsync(cancelled));
+        Assert.Null(await new RemovalGuard(context, null) { IsPreview = true }.DescribeRevertAsync(cancelled));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => new RemovalGuard(context, null).DescribeRevertAsync(cancelled));
     }
 
-    private async Task<string?> WayBackAsync(bool isPreview = false, (string Name, string Value)? job = null)
+    private async Task<string?> RevertWarningAsync(bool isPreview = false, (string Name, string Value)? job = null)
     {
         var variables = new Dictionary<string, string>();
         if (job is var (name, value)) variables = new() { ["GITHUB_ACTIONS"] = "true", ["GITHUB_WORKSPACE"] = Lab.Root, [name] = value };
         Invocation.Current = new(Lab.Profile, [], []) { Variable = variables.GetValueOrDefault };
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        return await new RemovalGuard(context, null) { IsPreview = isPreview }.WayBackAsync(Lab.Cancellation);
+        return await new RemovalGuard(context, null) { IsPreview = isPreview }.DescribeRevertAsync(Lab.Cancellation);
     }
 
     private async Task NoteAsync()

@@ -6,7 +6,7 @@ using Quorum.Roll.Points;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Tests what a rollback reverts, and how long it stays in effect.</summary>
-public sealed class RollbackTests : Story
+public sealed class RollbackTests : LabScenario
 {
     private const string Recovery = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
     private const string Secret = "xpack.notification.slack.account.ops.secure_url";
@@ -68,7 +68,7 @@ public sealed class RollbackTests : Story
     }
 
     [Fact]
-    public async Task Rollback_OfAHeap_LimitsTheFormerOneToThePresentInstance()
+    public async Task Rollback_OfAHeap_LimitsThePreviousOneToThePresentInstance()
     {
         await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"InstanceType":"r6i.xlarge","Heap":"12g"}}"""));
         await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"InstanceType":"m6i.large","Heap":"1g"}}"""));
@@ -115,7 +115,7 @@ public sealed class RollbackTests : Story
     [InlineData("RefreshInstances --slot-to-refresh es-b1", 0)]
     [InlineData("Deploy", 300)]
     [InlineData("Deploy --slots-per-zone 2", 0)]
-    public async Task Rollback_AfterAnotherRoll_TakesTheDeploymentBackAndNoMore(string command, int days)
+    public async Task Rollback_AfterAnotherRoll_RevertsTheDeploymentAndNoMore(string command, int days)
     {
         await DeployAsync(LengthenTheQueue);
         var good = await DigestAsync();
@@ -146,7 +146,7 @@ public sealed class RollbackTests : Story
     }
 
     [Fact]
-    public async Task Rollback_OfAWrongSecret_RestartsNothingAndPrintsHowToCopyTheFormerValue()
+    public async Task Rollback_OfAWrongSecret_RestartsNothingAndPrintsHowToCopyThePreviousValue()
     {
         await StoreAsync("the-right-value");
         await Lab.MustAsync("Deploy");
@@ -228,7 +228,7 @@ public sealed class RollbackTests : Story
     }
 
     [Fact]
-    public async Task Rollback_AfterAFixThatNoRuleLetThrough_TakesBackWhatTheNodesRun()
+    public async Task Rollback_AfterAFixThatNoRuleLetThrough_RevertsWhatTheNodesRun()
     {
         var good = await DigestAsync();
         await DeployAsync(Break);

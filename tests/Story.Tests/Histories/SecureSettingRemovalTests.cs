@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Ssm;
 namespace Quorum.Stories.Histories;
 
 /// <summary>Removing a secure setting never prevents a node from restarting.</summary>
-public sealed class SecureSettingRemovalTests : Story
+public sealed class SecureSettingRemovalTests : LabScenario
 {
     private const string Setting = "xpack.notification.slack.account.ops.secure_url";
     private const string Store = $"Keystore --keystore-setting {Setting} --keystore-file secret.txt";
@@ -129,7 +129,7 @@ public sealed class SecureSettingRemovalTests : Story
     }
 
     [Fact]
-    public async Task Roll_ThatCannotGoBackForAMissingParameter_DoesNotAdviseAWipe()
+    public async Task Roll_ThatCannotRollBackForAMissingParameter_DoesNotAdviseAWipe()
     {
         DeleteByHand();
         var good = Lab.BreakConfiguration();

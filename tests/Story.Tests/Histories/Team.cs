@@ -43,7 +43,7 @@ internal static class Team
     /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
     /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
     /// <param name="most">The maximum number of histories to run, not counting those that cannot happen.</param>
-    public static async Task PlayAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
+    public static async Task RunAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
         where T : struct, Enum
     {
         var chance = new SeededRandom(SampleSeed.Value).Fork(law);

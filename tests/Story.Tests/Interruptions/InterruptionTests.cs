@@ -22,20 +22,20 @@ public sealed class InterruptionTests
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Law", "Interruptions")]
     public Task Situation_InterruptedAtEachPoint_EndsAsWithoutTheInterruption(string situation) =>
-        Law.RequireAsync(Situations.Named(situation), Chosen);
+        InterruptionProperty.RequireAsync(Situations.Named(situation), Chosen);
 
     [Fact]
     public async Task Sample_OfThisSeed_EndsAsWithoutTheInterruption()
     {
         var chance = new SeededRandom(SampleSeed.Value);
         foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
-            await Law.RequireAsync(situation, new(Choice.Sample));
+            await InterruptionProperty.RequireAsync(situation, new(Choice.Sample));
     }
 
     [Theory]
     [MemberData(nameof(Bugs))]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Law_WithAPlantedBug_Fails(string name)
+    public async Task Property_WithAPlantedBug_Fails(string name)
     {
         var bug = PlantedBug.All[name];
         var situation = Situations.Named(bug.Situation);

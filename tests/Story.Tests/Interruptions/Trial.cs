@@ -51,7 +51,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     {
         foreach (var point in points)
         {
-            var failure = await Record.ExceptionAsync(() => PlayAsync(point, bug));
+            var failure = await Record.ExceptionAsync(() => RunAsync(point, bug));
             if (failure is not null) yield return (point, failure is PromiseBrokenException ? failure.Message : $"{failure}");
         }
     }
@@ -67,7 +67,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         _ends[Command] = await Facts.ReadAsync(lab, origin);
     }
 
-    private async Task PlayAsync(Point point, PlantedBug? bug)
+    private async Task RunAsync(Point point, PlantedBug? bug)
     {
         var remains = _beforeWrites[point.Place] with { Writes = point.ArrivedWrites, Other = point.Other };
         if (_recovered.Contains(remains)) return;
@@ -82,7 +82,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         var hasBegun = runner.Writes.Take(point.ArrivedWrites).Any(write => write.IsAChange);
         var hasOtherFailed = false;
         await WithinLimitAsync(() => bug is null ? Recover() : bug.Around(lab, Recover));
-        await RequireAFairEndAsync(point.Other, hasOtherFailed, hasBegun);
+        await RequireValidFinalStateAsync(point.Other, hasOtherFailed, hasBegun);
         _recovered.Add(remains);
 
         async Task Recover() => hasOtherFailed = await RecoverAsync(point.Other) is { Succeeded: false };
@@ -108,7 +108,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         return new(RestOfTheLock() is null ? lab.Clock.Now : null, Facts.Digest(ownFiles));
     }
 
-    private async Task RequireAFairEndAsync(string? other, bool hasOtherFailed, bool hasBegun)
+    private async Task RequireValidFinalStateAsync(string? other, bool hasOtherFailed, bool hasBegun)
     {
         var printed = lab.Printed;
         var end = await Facts.ReadAsync(lab, origin);
@@ -119,11 +119,11 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         }
 
         // A Destroy that is abandoned halfway has terminated some instances and left the others untouched.
-        var unbegun = other is not null && other == situation.DroppedBy ? await EndOfAsync([other], other) : null;
+        var unbegun = other is not null && other == situation.DroppedBy ? await FinalStateOfAsync([other], other) : null;
         List<string>? differences = null;
         foreach (var commands in FairOrders(other, hasBegun))
         {
-            var found = end.DifferencesFrom(await EndOfAsync(commands, other), unbegun);
+            var found = end.DifferencesFrom(await FinalStateOfAsync(commands, other), unbegun);
             if (found.Count == 0) return;
 
             differences ??= found;
@@ -133,7 +133,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
 
     private async Task<bool> CanSucceedAsync(string other)
     {
-        Facts[] ends = [await EndOfAsync([Command, other], other), await EndOfAsync([other, Command], other)];
+        Facts[] ends = [await FinalStateOfAsync([Command, other], other), await FinalStateOfAsync([other, Command], other)];
         return ends.Any(end => !end.Has(OtherCommand));
     }
 
@@ -148,7 +148,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
         if (!hasBegun || others.Contains(situation.DroppedBy)) yield return others;
     }
 
-    private async Task<Facts> EndOfAsync(string[] commands, string? other)
+    private async Task<Facts> FinalStateOfAsync(string[] commands, string? other)
     {
         var key = string.Join('\n', commands);
         if (_ends.TryGetValue(key, out var known)) return known;

@@ -9,7 +9,7 @@ using Quorum.Stories.Roll;
 namespace Quorum.Stories.Kibana;
 
 /// <summary>Tests Kibana behind a load balancer. Commands run with the workflows' IAM roles unless they need an administrator.</summary>
-public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
+public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 {
     public const string Ours = "kibanaHost=kibana.example.com;kibanaCidrs=10.8.0.0/16;"
         + "kibanaCertificate=arn:aws:acm:eu-central-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f";
@@ -81,7 +81,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : Story
         SetOptions(Teams);
         Assert.Contains("tools: it does not exist", await FailsAsync("deploy", "Deploy"));
 
-        new TeamsBalancer(Lab).MakeUnfitGroup();
+        new TeamsBalancer(Lab).CreateUnfitGroup();
 
         Assert.Matches("not ip; .*not HTTP; .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
         Assert.Equal(tasks, await Lab.TasksAsync());

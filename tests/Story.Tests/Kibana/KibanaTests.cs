@@ -24,7 +24,7 @@ namespace Quorum.Stories.Kibana;
 
 /// <summary>Tests Kibana's lifecycle, with simulated nodes and a simulated Kibana.</summary>
 [FromNothing]
-public sealed class KibanaTests : Story
+public sealed class KibanaTests : LabScenario
 {
     private const string Folder = "/quorum/quorum-test/kibana", Service = "service:kibana";
 
@@ -127,7 +127,7 @@ public sealed class KibanaTests : Story
 
     [Fact]
     [NeedsProcess("the tunnel, and the balancer's port", Tier.Scheduled)]
-    public async Task Kibana_WithAnAddressFromItsFirstDay_AnswersThereAndThroughTheTunnel()
+    public async Task Kibana_WithAnAddressFromItsFirstDay_RespondsThereAndThroughTheTunnel()
     {
         Lab.Copy.Configure(("Kibana", "true"), ("InfraOptions", $"loadBalancer=true;{KibanaAddressTests.Ours}"));
         Lab.Copy.Configure(("ClusterAccess", "ssm"), ("SessionPlugin", RealPlugin.Require()));
@@ -283,7 +283,7 @@ public sealed class KibanaTests : Story
     {
         using var end = new CancellationTokenSource();
         var (port, open) = (RepositoryCopy.FreePort(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
-        var run = new SingleRun(context, cluster) { Display = new() { WhenSaid = _ => open.TrySetResult() } };
+        var run = new SingleRun(context, cluster) { Display = new() { OnMessage = _ => open.TrySetResult() } };
         var command = run.RunAsync(new KibanaCommand($"{port}", account), end.Token);
         await await Task.WhenAny(open.Task, command);
         try

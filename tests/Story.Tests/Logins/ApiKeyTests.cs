@@ -11,19 +11,19 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Logins;
 
-/// <summary>Tests API keys with the documented commands. <see cref="LoginLawTests"/> covers random sequences of commands.</summary>
-public sealed class ApiKeyTests : Story
+/// <summary>Tests API keys with the documented commands. <see cref="LoginPropertyTests"/> covers random sequences of commands.</summary>
+public sealed class ApiKeyTests : LabScenario
 {
-    internal static readonly RealTrial[] Trials =
+    internal static readonly EndToEndTest[] Trials =
     [
-        RealTrial.Of<ApiKeyTests>("ended-keys", "a key that a login made itself ends when the login is retired, disabled or removed",
-            story => story.Key_ThatALoginMadeItself_EndsWithTheLogin()),
-        RealTrial.Of<ApiKeyTests>("key-rights", "a shipper's key can only append, and changed rights reach it at the next Deploy",
+        EndToEndTest.Of<ApiKeyTests>("ended-keys", "a key that a login made itself ends when the login is retired, disabled or removed",
+            story => story.Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()),
+        EndToEndTest.Of<ApiKeyTests>("key-rights", "a shipper's key can only append, and changed rights reach it at the next Deploy",
             story => story.Key_OfADeclaredShipper_OnlyAppendsAndFollowsItsEntry()),
         new("key-rotation", "Elastic's Python client writes with a key while it is rotated, and no request is refused", RotationAsync),
-        RealTrial.Of<ApiKeyTests>("restored-keys", "a restore of security brings no ended key back, and names those that it lost",
-            story => story.Restore_OlderThanSomeKeys_NamesThemAndBringsNoEndedOneBack()),
-        RealTrial.Of<ApiKeyTests>("foreign-logins", "after a restore of another cluster's security, its applications have logins here",
+        EndToEndTest.Of<ApiKeyTests>("restored-keys", "a restore of security brings no ended key back, and names those that it lost",
+            story => story.Restore_OlderThanSomeKeys_NamesThemAndBringsNoRevokedOneBack()),
+        EndToEndTest.Of<ApiKeyTests>("foreign-logins", "after a restore of another cluster's security, its applications have logins here",
             story => story.Restore_FromAnotherCluster_GivesItsLoginsNewSecretsAndNamesThem()),
     ];
 
@@ -56,7 +56,7 @@ public sealed class ApiKeyTests : Story
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsRights()
+    public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsPermissions()
     {
         using var before = await LabLogins.OfAsync(Lab);
         var page = new Page("docs/log-shippers.md");
@@ -76,7 +76,7 @@ public sealed class ApiKeyTests : Story
 
     [Fact]
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
-    public async Task Key_ByRunCommand_IsNeverMadeButIsChangedAndEnded()
+    public async Task Key_ByRunCommand_IsNeverCreatedButIsChangedAndRevoked()
     {
         string[] shipper = ["Shipper", "--shipper-name", "quiet"];
         using var logins = await LabLogins.OfAsync(Lab);
@@ -140,8 +140,8 @@ public sealed class ApiKeyTests : Story
 
         var later = Lab.Clock.Now.AddDays(70);
         var smoke = await Lab.OnClusterAsync(async (_, found) =>
-            await KeyEndings.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
-        var list = new EndingList(later, smoke, Unread: []);
+            await KeyExpiries.ReadAsync(await found.ClientAsync(ClusterUse.Smoke, default), later, default));
+        var list = new ExpiryList(later, smoke, Unread: []);
         Assert.Matches("^the API key of news expires on .*Application --application-name news --login-action rotate", list.ForTheIssue);
 
         await logins.StatusAsync(await logins.SuperuserAsync(), "DELETE /_security/api_key", new { name = "news-a" });
@@ -153,7 +153,7 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
-    public async Task Key_OfALoginWhoseRolesAreGone_HasNoRights()
+    public async Task Key_OfALoginWhoseRolesAreGone_HasNoPermissions()
     {
         using var logins = await LabLogins.OfAsync(Lab);
         await logins.RunAsync("Application", "--application-name", "blog", "--login-key", "true");
@@ -165,13 +165,13 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
-    public async Task Restore_InterruptedAndTakenUpAgain_BringsNoEndedKeyOrLoginBack()
+    public async Task Restore_InterruptedAndTakenUpAgain_BringsNoRevokedKeyOrLoginBack()
     {
         string[] restore = ["--restore-features", "security"];
         using var logins = await LabLogins.OfAsync(Lab);
         var superuser = await logins.SuperuserAsync();
-        var lasting = await logins.MakeKeyAsync(superuser, "lasting");
-        var leaked = await logins.MakeKeyAsync(superuser, "leaked");
+        var lasting = await logins.CreateKeyAsync(superuser, "lasting");
+        var leaked = await logins.CreateKeyAsync(superuser, "leaked");
         logins.Declare("users.yml", "gone: {application: true, api_key: true}");
         await logins.DeployAsync();
         string?[] ended = [leaked, await logins.PasswordAsync("gone"), await logins.KeyAsync("gone")];
@@ -181,7 +181,7 @@ public sealed class ApiKeyTests : Story
         await logins.StatusAsync(superuser, "DELETE /_security/api_key", new { name = "leaked" });
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => Lab.RestoreAsync(restore, progress: Recovery.EndsAt("features")));
+            () => Lab.RestoreAsync(restore, progress: Recovery.CancelsAt("features")));
         var outcome = await Lab.RestoreAsync(restore);
 
         Assert.Equal(200, await logins.StatusAsync(lasting));
@@ -214,19 +214,19 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
-    public async Task Restore_OlderThanSomeKeys_NamesThemAndBringsNoEndedOneBack()
+    public async Task Restore_OlderThanSomeKeys_NamesThemAndBringsNoRevokedOneBack()
     {
         const string application = "Application --application-name news";
         using var logins = await LabLogins.OfAsync(Lab);
         var superuser = await logins.SuperuserAsync();
         await Lab.MustAsync($"{application} --login-key true");
-        var lasting = await logins.MakeKeyAsync(superuser, "lasting");
-        string?[] ended = [await logins.KeyAsync("news"), await logins.MakeKeyAsync(superuser, "leaked")];
+        var lasting = await logins.CreateKeyAsync(superuser, "lasting");
+        string?[] ended = [await logins.KeyAsync("news"), await logins.CreateKeyAsync(superuser, "leaked")];
         await Lab.MustAsync("Snapshot");
         await Lab.MustAsync($"{application} --login-action rotate");
         await Lab.MustAsync($"{application} --login-action retire");
         await Lab.SendAsync("DELETE", "/_security/api_key", """{"name":"leaked"}""");
-        await logins.MakeKeyAsync(superuser, "younger");
+        await logins.CreateKeyAsync(superuser, "younger");
 
         var restore = await Lab.MustAsync("RestoreData --restore-features security");
 
@@ -238,7 +238,7 @@ public sealed class ApiKeyTests : Story
     }
 
     [Fact]
-    public async Task Key_ThatALoginMadeItself_EndsWithTheLogin()
+    public async Task Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()
     {
         const string application = "Application --application-name mail", keyMaker = """{"cluster":["manage_own_api_key"]}""";
         using var logins = await LabLogins.OfAsync(Lab);
@@ -256,7 +256,7 @@ public sealed class ApiKeyTests : Story
 
         async Task KeyEndsByAsync(params string[] commands)
         {
-            var key = await logins.MakeKeyAsync((await logins.PasswordAsync("mail"))!, "its-own");
+            var key = await logins.CreateKeyAsync((await logins.PasswordAsync("mail"))!, "its-own");
             Assert.Equal(200, await logins.StatusAsync(key));
             foreach (var command in commands) await Lab.MustAsync(command);
             Assert.Equal((commands[^1], 401), (commands[^1], await logins.StatusAsync(key)));
@@ -297,7 +297,7 @@ public sealed class ApiKeyTests : Story
         }
     }
 
-    private static async Task<Sight> RotationAsync(Lab lab)
+    private static async Task<EndToEndResult> RotationAsync(Lab lab)
     {
         const string application = "Application --application-name feed";
         using var logins = await LabLogins.OfAsync(lab);

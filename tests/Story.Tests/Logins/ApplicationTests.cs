@@ -13,11 +13,11 @@ using Quorum.Stories.Real;
 namespace Quorum.Stories.Logins;
 
 /// <summary>Tests the documented commands that give applications and people access to a cluster.</summary>
-public sealed class ApplicationTests : Story
+public sealed class ApplicationTests : LabScenario
 {
     private const string Shop = "./build.sh Application --application-name shop";
 
-    internal static readonly RealTrial Samples = RealTrial.Of<ApplicationTests>(
+    internal static readonly EndToEndTest Samples = EndToEndTest.Of<ApplicationTests>(
         "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
         story => story.SamplesWithOnlyAKeyAsync());
 

@@ -84,7 +84,7 @@ internal sealed class LabLogins(Lab lab, HttpClient http) : IDisposable
     }
 
     /// <summary>Creates an API key directly in Elasticsearch, without Quorum.</summary>
-    public async Task<string> MakeKeyAsync(string owner, string name)
+    public async Task<string> CreateKeyAsync(string owner, string name)
     {
         using var answer = await SendAsync(owner, "POST /_security/api_key", new { name });
         var key = await answer.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<JsonObject>();

@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Logins;
 
 /// <summary>Tests the login of a metrics collector. The end-to-end test <c>prometheus</c> uses a real collector.</summary>
-public sealed class MonitoringTests : Story
+public sealed class MonitoringTests : LabScenario
 {
     private const string Command = "Monitoring --monitoring-name prometheus";
 

@@ -13,7 +13,7 @@ namespace Quorum.Stories.Logins;
 
 /// <summary>The node that Quorum queries first has the data of another cluster. The other two nodes form the real cluster.</summary>
 [FromNothing]
-public sealed class OutsiderTests : Story
+public sealed class OutsiderTests : LabScenario
 {
     private const string Outsider = "es-a1", Index = "books";
 
@@ -22,7 +22,7 @@ public sealed class OutsiderTests : Story
     [InlineData("off", true, "its data belongs to cluster another")]
     [InlineData("on", false, "it responds with 401")]
     [Trait(Tier.Name, Tier.Ci)]
-    public async Task Outsider_AskedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
+    public async Task Outsider_QueriedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
     {
         Lab.Copy.Configure(("ClusterSecurity", security));
         await File.AppendAllTextAsync(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
@@ -30,7 +30,7 @@ public sealed class OutsiderTests : Story
         var uuid = (await Lab.StatusAsync()).ClusterUuid;
         await FillAsync();
         await GiveAnotherStateAsync(electsItself);
-        await Lab.OnClusterAsync(UntilItAnswersAsync);
+        await Lab.OnClusterAsync(UntilItRespondsAsync);
 
         var status = await Lab.UntilAsync(seen => seen.Health == HealthStatus.Green);
 
@@ -68,7 +68,7 @@ public sealed class OutsiderTests : Story
     }
 
     /// <summary>Waits for the node to respond. A node without a master opens its port only after discovery.initial_state_timeout.</summary>
-    private async Task<bool> UntilItAnswersAsync(StageContext context, ProvisionedCluster cluster)
+    private async Task<bool> UntilItRespondsAsync(StageContext context, ProvisionedCluster cluster)
     {
         var outsider = (await cluster.ClientAsync(ClusterUse.Smoke, default)).Only((await cluster.NodesAsync(default))[0]);
         while (await Record.ExceptionAsync(() => outsider.RootAsync(default)) is ElasticsearchException { Status: null })

@@ -14,18 +14,18 @@ using Quorum.Stories.Restore;
 
 namespace Quorum.Stories.Logins;
 
-public sealed class RescueTests : Story
+public sealed class RescueTests : LabScenario
 {
     private const string Security = ".security-7";
 
     [Fact]
-    public async Task Volume_LostWithAShardAndTheSecurityIndex_IsMendedAndNoSurvivingDocumentIsLost()
+    public async Task Volume_LostWithAShardAndTheSecurityIndex_IsRepairedAndNoSurvivingDocumentIsLost()
     {
         // Use a plain client, because Quorum's own client would fall back to the rescue login.
         using var person = await Lab.HttpAsync();
         var client = new ElasticsearchClient(person, (await Lab.ClientAsync()).Nodes, clock: Lab.Clock);
         await client.CreateIndexAsync("notes", shards: 3, replicas: 0, default);
-        await Lab.MakeSecurityIndexAsync();
+        await Lab.CreateSecurityIndexAsync();
         // Nobody can log in until the shard of the security index has started.
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
         await client.WaitAsync("wait_for_status=green&wait_for_no_relocating_shards=true", TimeSpan.FromMinutes(1), default);
@@ -50,7 +50,7 @@ public sealed class RescueTests : Story
         Assert.Contains("all other indices are saved", (await Assert.ThrowsAsync<StageException>(SnapshotAsync)).Message);
         await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
-            Lab.RestoreAsync(command, progress: Recovery.EndsAt($"quorum-refill-notes[{lost}]")));
+            Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lost}]")));
         var mended = await Lab.RestoreAsync(command);
 
         Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
@@ -118,7 +118,7 @@ public sealed class RescueTests : Story
         using var aws = new AwsClients(Lab.Settings);
         await aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.Settings.EcsClusterName, Service = slot, DesiredCount = tasks });
         await Lab.UntilAsync(status => status.Health == HealthStatus.Red && Lab.Slot(status, slot).InCluster == tasks > 0);
-        while (tasks == 0 && !(await Lab.EndedAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))
+        while (tasks == 0 && !(await Lab.StoppedTasksAsync()).Any(task => task.Group.EndsWith(slot) && task.LastStatus == "STOPPED"))
             await Lab.PauseAsync();
     }
 

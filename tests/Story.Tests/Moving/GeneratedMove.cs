@@ -17,7 +17,7 @@ internal sealed class GeneratedMove
     private readonly string _stem;
     private readonly Random _random;
     private readonly OldLife _life;
-    private readonly SameAnswers _answers;
+    private readonly SameResponses _answers;
     private int _snapshots;
 
     public GeneratedMove(Lab lab, OldSide old, PlainClient here, int seed)
@@ -38,7 +38,7 @@ internal sealed class GeneratedMove
 
     /// <summary>Runs all seeds, even after a failure.</summary>
     /// <returns>How often each kind of event occurred.</returns>
-    public static async Task<string> PlayAsync(Lab lab, OldSide old, PlainClient here, IEnumerable<int> seeds)
+    public static async Task<string> CheckAsync(Lab lab, OldSide old, PlainClient here, IEnumerable<int> seeds)
     {
         var moves = seeds.Select(seed => new GeneratedMove(lab, old, here, seed)).ToList();
         var failures = new List<string>();
@@ -101,9 +101,9 @@ internal sealed class GeneratedMove
     private async Task RequireNamedAsync(LabRun plan, string part)
     {
         var indices = (await _answers.IndicesAsync(_old.Client)).Where(index => IsOf(part, index.Key)).ToList();
-        var closed = indices.Where(index => SameAnswers.IsClosed(index.Value)).Select(index => index.Key);
+        var closed = indices.Where(index => SameResponses.IsClosed(index.Value)).Select(index => index.Key);
         List<string> staying = [.. _life.Unmovable, .. closed];
-        var open = indices.Where(index => !SameAnswers.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
+        var open = indices.Where(index => !SameResponses.IsClosed(index.Value)).Select(index => index.Value!["settings"]!).ToList();
         if (open.Exists(settings => settings[OldSide.AmazonsSetting] is not null)) staying.Add(OldSide.AmazonsSetting);
         staying.AddRange(open.Select(settings => settings["index.lifecycle.name"]?.ToString()).OfType<string>());
 

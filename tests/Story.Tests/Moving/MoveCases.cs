@@ -110,7 +110,7 @@ internal sealed class MoveCases(Lab lab, string index)
         var interrupted = await lab.RunAsync(command, at);
         Require(!interrupted.Succeeded, $"the round was not interrupted: {interrupted.Output}");
 
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         var status = await lab.RunAsync("Status");
         var advised = PrintedAdvice.First(status.Output)?.Commands[0] ?? "";
         Require(advised.StartsWith(command, StringComparison.Ordinal), $"Status does not name the round: {status.Output}");

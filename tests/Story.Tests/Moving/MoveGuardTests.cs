@@ -3,7 +3,7 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Moving;
 
 /// <summary>Tests the guards that prevent lost writes on either cluster when a round runs or a move is abandoned.</summary>
-public sealed class MoveGuardTests : Story
+public sealed class MoveGuardTests : LabScenario
 {
     private const string Delete = "MoveIn --move-give-up delete", Confirmed = $"--confirm {Lab.ClusterName}";
 
@@ -13,11 +13,11 @@ public sealed class MoveGuardTests : Story
         await new MoveCases(Lab, "shop").BeginAsync();
         await Lab.SendAsync("PUT", "/ours/_doc/1", "{}");
 
-        await SaysAsync($"{Delete} --dry-run", "would delete shop");
+        await AssertPrintsAsync($"{Delete} --dry-run", "would delete shop");
         await MoveCases.RefusedAsync(Lab, Delete, "Nothing was changed");
-        await SaysAsync($"{Delete} {Confirmed} --move-from backups/other/", "no move is under way");
-        await SaysAsync($"{Delete} {Confirmed} --move-except shop", "no move is under way");
-        await SaysAsync($"{Delete} {Confirmed} --move-from backups/shop/", "deleted shop");
+        await AssertPrintsAsync($"{Delete} {Confirmed} --move-from backups/other/", "no move is under way");
+        await AssertPrintsAsync($"{Delete} {Confirmed} --move-except shop", "no move is under way");
+        await AssertPrintsAsync($"{Delete} {Confirmed} --move-from backups/shop/", "deleted shop");
 
         Assert.Equal("ours", Assert.Single((await Lab.GetAsync("/shop*,ours")).AsObject()).Key);
     }
@@ -44,7 +44,7 @@ public sealed class MoveGuardTests : Story
     }
 
     [Fact]
-    public async Task Copy_WhoseShardsTellNoWrites_IsNeitherDeletedNorReplaced()
+    public async Task Copy_WhoseShardsReportNoWrites_IsNeitherDeletedNorReplaced()
     {
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
@@ -55,14 +55,14 @@ public sealed class MoveGuardTests : Story
     }
 
     [Fact]
-    public async Task Rounds_WithoutTheOldCluster_SayWhatHasComeAndWhatWasNotCompared()
+    public async Task Rounds_WithoutTheOldCluster_ReportWhatHasComeAndWhatWasNotCompared()
     {
         var move = new MoveCases(Lab, "shop");
         await move.BeginAsync();
 
-        await SaysAsync($"{move.Round(1)} --dry-run", "would restore no new documents");
-        await SaysAsync(move.Round(1), "the selected indices are already up to date with snapshot move-1");
-        await SaysAsync($"{move.Round(2)} --move-last", "the old cluster was not compared");
+        await AssertPrintsAsync($"{move.Round(1)} --dry-run", "would restore no new documents");
+        await AssertPrintsAsync(move.Round(1), "the selected indices are already up to date with snapshot move-1");
+        await AssertPrintsAsync($"{move.Round(2)} --move-last", "the old cluster was not compared");
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class MoveGuardTests : Story
         await Lab.Clock.Delay(TimeSpan.FromMinutes(2), Lab.Cancellation);
         await Lab.SendAsync("PUT", "/shop/_doc/here?refresh=true", "{}");
 
-        await SaysAsync(last, "finished the interrupted last round");
+        await AssertPrintsAsync(last, "finished the interrupted last round");
 
         Assert.Equal(4, (int)(await Lab.GetAsync("/shop/_count"))["count"]!);
 
@@ -89,7 +89,7 @@ public sealed class MoveGuardTests : Story
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    public async Task LastRound_WhileTheOldClusterGoesOn_EndsTheMoveOnlyWhenNothingChosenDiffers(int blankListings)
+    public async Task LastRound_WhileTheOldClusterContinues_FinishesTheMoveOnlyWhenNothingChosenDiffers(int blankListings)
     {
         await using var old = await OldLab.BesideAsync(Lab);
         Lab.Conditions.BlankShardListings = blankListings;
@@ -141,5 +141,5 @@ public sealed class MoveGuardTests : Story
         return run.Output;
     }
 
-    private async Task SaysAsync(string command, string words) => Require(await Lab.RunAsync(command), succeeds: true, words);
+    private async Task AssertPrintsAsync(string command, string words) => Require(await Lab.RunAsync(command), succeeds: true, words);
 }

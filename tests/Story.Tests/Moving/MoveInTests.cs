@@ -4,7 +4,7 @@ namespace Quorum.Stories.Moving;
 
 /// <summary>Tests the rounds of a move on simulated nodes. End-to-end tests run the same cases on real nodes.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class MoveInTests : Story
+public sealed class MoveInTests : LabScenario
 {
     internal override Shape Shape => Shape.Settled;
 
@@ -40,7 +40,7 @@ public sealed class MoveInTests : Story
     }
 
     [Fact]
-    public async Task Plan_OfALaterRound_SaysWhatComesAndChangesNothing()
+    public async Task Plan_OfALaterRound_ReportsWhatComesAndChangesNothing()
     {
         var move = new MoveCases(Lab, "offers");
         await move.BeginAsync();

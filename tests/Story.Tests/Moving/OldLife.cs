@@ -162,12 +162,12 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
 
     private async Task ExpireAsync(string index)
     {
-        if (TryTakeAway(index)) await SendAsync("retention", index, "DELETE");
+        if (TryRemoveIndex(index)) await SendAsync("retention", index, "DELETE");
     }
 
     private async Task CloseAsync(string index)
     {
-        if (TryTakeAway(index)) await SendAsync("a closed index", index, "POST", "/_close?wait_for_active_shards=1");
+        if (TryRemoveIndex(index)) await SendAsync("a closed index", index, "POST", "/_close?wait_for_active_shards=1");
     }
 
     private async Task RemakeAsync(string index)
@@ -240,7 +240,7 @@ internal sealed class OldLife(PlainClient old, Random random, string stem)
     }
 
     /// <summary>Removes an index from the list of open indices, unless that would leave its part of the move empty.</summary>
-    private bool TryTakeAway(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
+    private bool TryRemoveIndex(string index) => _open.Count(other => PartOf(other) == PartOf(index)) > 1 && _open.Remove(index);
 
     private string NewName(string part) => $"{stem}{part}-{++_names:00}";
 

@@ -52,7 +52,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     /// The general interruption tests use only one cluster, so they do not cover the writes that depend on the old cluster.
     /// </summary>
     [Fact]
-    public async Task LastRound_KilledAtEachWrite_IsFinishedWithTheOldAnswers()
+    public async Task LastRound_KilledAtEachWrite_IsFinishedWithTheOldResponses()
     {
         using var here = await PlainClient.OpenAsync(_lab, 0);
         var kills = 0;
@@ -71,7 +71,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
             if ((await _lab.MustAsync("Status")).Output.Contains("MoveIn", StringComparison.Ordinal))
                 Assert.True((await _lab.RunAsync(last, _old.Login)).Succeeded, _lab.Printed);
 
-            await new SameAnswers(Old, here, stem).RequireAsync(_ => true);
+            await new SameResponses(Old, here, stem).RequireAsync(_ => true);
             foreach (var cluster in new[] { Old, here }) await cluster.SendAsync("DELETE", $"/{stem}changed,{stem}kept");
         }
 
@@ -99,7 +99,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
     [Theory]
     [InlineData(0, "shop-1")]
     [InlineData(1, "ours")]
-    public async Task Alias_InUseHere_StopsTheDryRunWithTwoWaysOut(int way, string holder)
+    public async Task Alias_InUseHere_StopsTheDryRunWithTwoFixes(int way, string holder)
     {
         await Old.SendAsync("PUT", "/shop-1", """{"aliases":{"Shop":{}}}""");
         await _lab.SendAsync("PUT", "/ours", """{"aliases":{"Shop":{}}}""");
@@ -180,7 +180,7 @@ public sealed class TwoClusterTests : IAsyncLifetime
 
     /// <summary>Earlier releases marked a copied index without recording its size, and left archived settings in place.</summary>
     [Fact]
-    public async Task Move_ThatAnEarlierReleaseBegan_GoesOn()
+    public async Task Move_ThatAnEarlierReleaseBegan_Continues()
     {
         await Old.SendAsync("PUT", "/shop", $$"""{ "settings": { "{{OldSide.AmazonsSetting}}": "all" } }""");
         await RoundAsync();

@@ -67,7 +67,7 @@ internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Be
     public static Outage Named(string name) => All.Single(outage => outage.Name == name);
 
     private static Outage OfTheNextInstance(string name, string problem, Action<StruckSlot> begin, Action<StruckSlot> end) =>
-        new(name, problem, begin + (slot => slot.EndInstance()), end);
+        new(name, problem, begin + (slot => slot.TerminateInstance()), end);
 
     private static Outage OfTheNode(string name, string problem, Action<StruckSlot> begin, Action<StruckSlot> end) =>
         new(name, problem, begin + (slot => slot.KillNode()), end);

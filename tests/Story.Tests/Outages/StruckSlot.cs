@@ -17,7 +17,7 @@ internal sealed class StruckSlot(Lab lab, string name)
 
     public InventoryVolume Volume { get; } = lab.World.Get<Inventory>().Volumes.Single(volume => volume.Slot == name);
 
-    public Troubles Troubles => _world.Get<Troubles>();
+    public InjectedEc2Faults Troubles => _world.Get<InjectedEc2Faults>();
 
     public Inventory Inventory => _world.Get<Inventory>();
 
@@ -30,7 +30,7 @@ internal sealed class StruckSlot(Lab lab, string name)
         GroupInstances.GoOn(_world, Inventory);
     });
 
-    public void EndInstance() => GroupInstances.Terminate(_world, Inventory, Instance);
+    public void TerminateInstance() => GroupInstances.Terminate(_world, Inventory, Instance);
 
     public void ConnectAgent(bool isConnected)
     {

@@ -8,14 +8,14 @@ internal static class BalancerTests
     /// <summary>A load balancer needs some minutes before it checks a new target.</summary>
     private static readonly TimeSpan Registration = TimeSpan.FromMinutes(3);
 
-    public static readonly IReadOnlyList<RealTrial> All =
+    public static readonly IReadOnlyList<EndToEndTest> All =
     [
         new("behind-balancer", "six nodes, and a load balancer that passes connections on to them", FirstAsync),
         new("careless-behind-balancer", "restarts by a loop, for comparison: the balancer's clients notice", ScriptedRoll.CarelessAsync),
         new("roll-behind-balancer", "a configuration change is rolled: no request through the load balancer is refused or cut", RollAsync),
     ];
 
-    private static async Task<Sight> FirstAsync(Lab lab)
+    private static async Task<EndToEndResult> FirstAsync(Lab lab)
     {
         var run = await lab.MustDeployAsync();
         await lab.Clock.Delay(Registration, lab.Cancellation);
@@ -23,7 +23,7 @@ internal static class BalancerTests
         return new($"the elected master is {master}, says a node behind the balancer", Seconds: run.Roll!.Seconds);
     }
 
-    private static async Task<Sight> RollAsync(Lab lab)
+    private static async Task<EndToEndResult> RollAsync(Lab lab)
     {
         lab.ConfigureRecovery("90mb");
         var run = await lab.MustDeployAsync();

@@ -4,9 +4,9 @@ namespace Quorum.Stories.Real;
 
 internal static class DrillTests
 {
-    public static IEnumerable<RealTrial> All => DrillKinds.Names.Select(Of);
+    public static IEnumerable<EndToEndTest> All => DrillKinds.Names.Select(Of);
 
-    private static RealTrial Of(string kind) => new($"drill-{kind}", $"{Words(kind)}: nothing lost, green again by itself", async lab =>
+    private static EndToEndTest Of(string kind) => new($"drill-{kind}", $"{Words(kind)}: nothing lost, green again by itself", async lab =>
     {
         var drill = new DrillCommand(kind, null, WriteProbe: true);
         var (_, result) = await lab.OnClusterAsync((context, cluster) => drill.RunOnAsync(context, cluster, lab.Cancellation));

@@ -28,7 +28,7 @@ internal static class FailureTests
         ("close", "rejoined and recovered"),
     ];
 
-    public static readonly IReadOnlyList<RealTrial> All =
+    public static readonly IReadOnlyList<EndToEndTest> All =
     [
         new("config-cannot-start", "a configuration that cannot start is rolled back by itself, only the touched slot",
             ConfigCannotStartAsync),
@@ -47,7 +47,7 @@ internal static class FailureTests
             VersionCannotStartAsync),
     ];
 
-    private static async Task<Sight> ConfigCannotStartAsync(Lab lab)
+    private static async Task<EndToEndResult> ConfigCannotStartAsync(Lab lab)
     {
         var before = await lab.TasksBySlotAsync();
         lab.BreakConfiguration();
@@ -70,7 +70,7 @@ internal static class FailureTests
         }
     }
 
-    private static async Task<Sight> VersionCannotStartAsync(Lab lab)
+    private static async Task<EndToEndResult> VersionCannotStartAsync(Lab lab)
     {
         var end = await HaltAtABrokenVersionAsync(lab);
         Require(end.WayOut.Length > 0, "it names no way out");
@@ -99,7 +99,7 @@ internal static class FailureTests
     }
 
     // One roll, one blow for each kind of step, each only after the cluster has got over the last.
-    private static async Task<Sight> KillNodeEachStepAsync(Lab lab)
+    private static async Task<EndToEndResult> KillNodeEachStepAsync(Lab lab)
     {
         var struck = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         var blows = new List<Task>();
@@ -166,7 +166,7 @@ internal static class FailureTests
         return tasks.Any(task => task.Group == $"service:{slot}" && task.HealthStatus?.Value == "HEALTHY");
     }
 
-    private static async Task<Sight> OtherNodeIdAsync(Lab lab)
+    private static async Task<EndToEndResult> OtherNodeIdAsync(Lab lab)
     {
         // The entry point itself refuses a path that somebody configured, so it is the one that errs.
         const string entryPoint = EntryPointFiles.Script, right = "path.data=$data\"", wrong = "path.data=$data/elsewhere\"";
@@ -194,7 +194,7 @@ internal static class FailureTests
         return new(halted.Ended!.Message.Split('\n')[0], Seconds: halted.Roll!.Seconds);
     }
 
-    private static async Task<Sight> EcsAloneAsync(Lab lab)
+    private static async Task<EndToEndResult> EcsAloneAsync(Lab lab)
     {
         var good = await File.ReadAllTextAsync(lab.ConfigPath);
         lab.ConfigureRecovery("60mb");
@@ -223,7 +223,7 @@ internal static class FailureTests
         return new(string.Join(" → ", report.Sets.Select(set => string.Join(" ", set))), Seconds: report.Seconds);
     }
 
-    private static async Task<Sight> NoAnswerAsync(Lab lab)
+    private static async Task<EndToEndResult> NoAnswerAsync(Lab lab)
     {
         var slots = (await lab.TasksBySlotAsync()).Keys.Order(StringComparer.Ordinal).ToList();
         var said = new List<string>();
@@ -241,7 +241,7 @@ internal static class FailureTests
         return new(string.Join("; ", said));
     }
 
-    private static async Task<Sight> KillRunnerAsync(Lab lab)
+    private static async Task<EndToEndResult> KillRunnerAsync(Lab lab)
     {
         lab.ConfigureRecovery("70mb");
         var before = await lab.TasksBySlotAsync();
@@ -250,7 +250,7 @@ internal static class FailureTests
         return await RerunAsync(lab, before, await lab.TasksBySlotAsync());
     }
 
-    private static async Task<Sight> KillCloudAsync(Lab lab)
+    private static async Task<EndToEndResult> KillCloudAsync(Lab lab)
     {
         lab.ConfigureRecovery("75mb");
         var before = await lab.TasksBySlotAsync();
@@ -278,7 +278,7 @@ internal static class FailureTests
     }
 
     /// <param name="half">What ran when the first run ended.</param>
-    private static async Task<Sight> RerunAsync(
+    private static async Task<EndToEndResult> RerunAsync(
         Lab lab, IReadOnlyDictionary<string, string> before, IReadOnlyDictionary<string, string> half)
     {
         var run = await lab.MustDeployAsync();

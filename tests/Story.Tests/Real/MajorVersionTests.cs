@@ -20,10 +20,10 @@ internal static class MajorVersionTests
         $"RestoreData --restore-indices {Lab.Books} --restore-prefix restored-",
     ];
 
-    public static readonly RealTrial FirstDay =
-        new("first-day-9.5", "a first Deploy of 9.5.3 with cluster/, a snapshot, and the daily commands", DayAsync);
+    public static readonly EndToEndTest FirstDay =
+        new("first-day-9.5", "a first Deploy of 9.5.3 with cluster/, a snapshot, and the daily commands", RunDailyCommandsAsync);
 
-    public static readonly IReadOnlyList<RealTrial> Upgrade =
+    public static readonly IReadOnlyList<EndToEndTest> Upgrade =
     [
         new("first-deployment-8.19", "three nodes of 8.19.21 form one cluster", RollTests.FirstAsync),
         new("upgrade-8.19-9.5", "8.19.21 → 9.5.3, taken up again after its canary failed: the write proof holds", UpgradeAsync),
@@ -31,10 +31,10 @@ internal static class MajorVersionTests
         {
             Needs = "upgrade-8.19-9.5",
         },
-        new("upgraded-day", "cluster/, a snapshot, and the daily commands after the upgrade", DayAsync) { Needs = "upgrade-8.19-9.5" },
+        new("upgraded-day", "cluster/, a snapshot and daily commands on 9.5", RunDailyCommandsAsync) { Needs = "upgrade-8.19-9.5" },
     ];
 
-    private static async Task<Sight> DayAsync(Lab lab)
+    private static async Task<EndToEndResult> RunDailyCommandsAsync(Lab lab)
     {
         ClusterFolderTests.WriteFolder(lab);
         await lab.MustDeployAsync();
@@ -45,7 +45,7 @@ internal static class MajorVersionTests
         return new($"Deploy, {string.Join(", ", targets)}: each succeeded");
     }
 
-    private static async Task<Sight> UpgradeAsync(Lab lab)
+    private static async Task<EndToEndResult> UpgradeAsync(Lab lab)
     {
         lab.Set("ElasticsearchVersion", Lab.NextMajor);
         lab.BreakConfiguration();

@@ -90,7 +90,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         var aws = builder.Build();
-        aws.Run(AnswerAsync);
+        aws.Run(RespondAsync);
         await aws.StartAsync();
 
         _variables["HTTP_PROXY"] = aws.Urls.Single();
@@ -100,7 +100,7 @@ public sealed class MirrorTests(ITestOutputHelper output) : IAsyncDisposable
         return aws;
     }
 
-    private static Task AnswerAsync(HttpContext call)
+    private static Task RespondAsync(HttpContext call)
     {
         const string caller = $"""
             <GetCallerIdentityResponse><GetCallerIdentityResult>

@@ -53,12 +53,12 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
     }
 
     /// <summary>Reconnects with the current values from SSM, as a restarted application would.</summary>
-    public async Task RestartAsync() => await AskAsync(await new ApplicationTask(lab, application).ReadVariablesAsync());
+    public async Task RestartAsync() => await SendAsync(await new ApplicationTask(lab, application).ReadVariablesAsync());
 
     /// <summary>Waits until the writer has sent ten more requests.</summary>
-    public Task AwaitWritesAsync() => AskAsync("write");
+    public Task AwaitWritesAsync() => SendAsync("write");
 
-    public async Task<PythonResult> StopAsync() => JsonSerializer.Deserialize<PythonResult>(await AskAsync("stop"))!;
+    public async Task<PythonResult> StopAsync() => JsonSerializer.Deserialize<PythonResult>(await SendAsync("stop"))!;
 
     public void Dispose()
     {
@@ -66,7 +66,7 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
         _process.Dispose();
     }
 
-    private async Task<string> AskAsync(object order)
+    private async Task<string> SendAsync(object order)
     {
         await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(order));
         var answer = await _process.StandardOutput.ReadLineAsync(lab.Cancellation);

@@ -11,7 +11,7 @@ internal static class RollTests
 {
     private const double ClassAGapSeconds = 5;
 
-    public static readonly IReadOnlyList<RealTrial> SixNodes =
+    public static readonly IReadOnlyList<EndToEndTest> SixNodes =
     [
         new("first-deployment", "six nodes in three zones form one cluster; a second Deploy changes nothing", FirstAsync),
         new("config-roll",
@@ -23,7 +23,7 @@ internal static class RollTests
             ScriptedRoll.CarefulAsync),
     ];
 
-    public static readonly IReadOnlyList<RealTrial> Upgrade8 =
+    public static readonly IReadOnlyList<EndToEndTest> Upgrade8 =
     [
         new("first-deployment-8.16", "six nodes of 8.16.6 form one cluster", FirstAsync),
         new("upgrade-8.16-8.17", "8.16.6 → 8.17.2 is rolled: nothing lost, never red, one zone at a time", UpgradeAsync("8.17.2")),
@@ -33,7 +33,7 @@ internal static class RollTests
         },
     ];
 
-    public static readonly IReadOnlyList<RealTrial> Upgrade7 =
+    public static readonly IReadOnlyList<EndToEndTest> Upgrade7 =
     [
         new("first-deployment-7.17", "six nodes of 7.17.29 form one cluster", FirstAsync),
         new("refuse-7.17-9", "7.17.29 → 9.x is refused before anything changes", RefusedAsync("9.0.0")),
@@ -41,25 +41,25 @@ internal static class RollTests
     ];
 
     /// <summary>The quickest way to learn whether an engine can build, push and run the image.</summary>
-    public static readonly RealTrial Small =
+    public static readonly EndToEndTest Small =
         new("small-deploy", "a changed Deploy of three nodes builds, pushes and rolls a new image", SmallAsync);
 
     /// <summary>Whether the loop takes the security index away is a matter of luck, unless the index has one copy.</summary>
-    public static readonly RealTrial CarelessWithoutLogins = new(
+    public static readonly EndToEndTest CarelessWithoutLogins = new(
         "careless-without-logins", "the careless loop and its proof go on while the security index is away", WithoutLoginsAsync);
 
-    private static async Task<Sight> WithoutLoginsAsync(Lab lab)
+    private static async Task<EndToEndResult> WithoutLoginsAsync(Lab lab)
     {
         await lab.KeepOneCopyOfSecurityAsync();
         var sight = await ScriptedRoll.CarelessAsync(lab);
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         await lab.SendAsync("PUT", "/_security/settings", """{"security":{"index.auto_expand_replicas":"0-1"}}""");
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         Require(sight.Proof!.RedMoments is not [], "the cluster was never red, so the security index was never away");
         return sight;
     }
 
-    private static async Task<Sight> SmallAsync(Lab lab)
+    private static async Task<EndToEndResult> SmallAsync(Lab lab)
     {
         var before = await lab.TasksBySlotAsync();
         lab.ConfigureRecovery("80mb");
@@ -69,7 +69,7 @@ internal static class RollTests
         return new($"{push.Summary}; {Sets(changed)}", Proved(changed));
     }
 
-    internal static async Task<Sight> FirstAsync(Lab lab)
+    internal static async Task<EndToEndResult> FirstAsync(Lab lab)
     {
         var version = lab.Settings.ElasticsearchVersion;
         var first = await lab.MustDeployAsync();
@@ -84,7 +84,7 @@ internal static class RollTests
         return new($"{tasks.Count} nodes of {version}; again: nothing changed; {smoke}", Seconds: first.Roll!.Seconds);
     }
 
-    private static async Task<Sight> ConfigRollAsync(Lab lab)
+    private static async Task<EndToEndResult> ConfigRollAsync(Lab lab)
     {
         lab.ConfigureRecovery("80mb");
         lab.Configure("path.data: /tmp/elsewhere");
@@ -102,7 +102,7 @@ internal static class RollTests
     internal static async Task<HashSet<string>> NodeIdsAsync(Lab lab) =>
         [.. (await (await lab.ClientAsync()).NodesAsync(lab.Cancellation)).Select(node => $"{node.Name} {node.Id}")];
 
-    internal static Func<Lab, Task<Sight>> UpgradeAsync(string version) =>
+    internal static Func<Lab, Task<EndToEndResult>> UpgradeAsync(string version) =>
         async lab =>
         {
             lab.Set("ElasticsearchVersion", version);
@@ -114,7 +114,7 @@ internal static class RollTests
             return new($"{nodes.Count} nodes of {version}; {Sets(run)}", Proved(run), run.Roll!.Seconds);
         };
 
-    private static async Task<Sight> MajorAsync(Lab lab)
+    private static async Task<EndToEndResult> MajorAsync(Lab lab)
     {
         var master = (await (await lab.ClientAsync()).MasterAsync(lab.Cancellation))!;
         var sight = await UpgradeAsync("8.17.2")(lab);
@@ -122,7 +122,7 @@ internal static class RollTests
         return sight;
     }
 
-    internal static Func<Lab, Task<Sight>> RefusedAsync(string version) =>
+    internal static Func<Lab, Task<EndToEndResult>> RefusedAsync(string version) =>
         async lab =>
         {
             var before = await lab.TasksBySlotAsync();

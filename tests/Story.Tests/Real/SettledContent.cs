@@ -25,11 +25,11 @@ internal sealed class SettledContent(Lab lab)
 
     /// <param name="keepsStreams">True to keep data streams, and the index templates of the same names.</param>
     /// <exception cref="PromiseBrokenException">The initial content cannot be restored.</exception>
-    public async Task PutBackAsync(bool keepsStreams)
+    public async Task ResetAsync(bool keepsStreams)
     {
-        await PutSettingsBackAsync();
+        await ResetSettingsAsync();
         var streams = await DeleteIndicesAsync(keepsStreams);
-        await PutNamedBackAsync([.. streams.Select(stream => $"/_index_template/{stream}")]);
+        await ResetDefinitionsAsync([.. streams.Select(stream => $"/_index_template/{stream}")]);
         await DeleteSnapshotsAsync();
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
         await lab.MustAsync("Snapshot");
@@ -38,7 +38,7 @@ internal sealed class SettledContent(Lab lab)
         Require(missing is [], $"the last day deleted {string.Join(", ", missing)}");
     }
 
-    private async Task PutSettingsBackAsync()
+    private async Task ResetSettingsAsync()
     {
         var present = await lab.GetAsync(SettingsPath);
         var change = _settings.DeepClone();
@@ -94,7 +94,7 @@ internal sealed class SettledContent(Lab lab)
         static KeyValuePair<string, JsonNode?> ByName(JsonNode? template) => new($"{template!["name"]}", template);
     }
 
-    private async Task PutNamedBackAsync(string[] kept)
+    private async Task ResetDefinitionsAsync(string[] kept)
     {
         var present = await NamedAsync();
         foreach (var path in present.Keys.Except(_named.Keys).Except(kept)) await lab.SendAsync("DELETE", path);

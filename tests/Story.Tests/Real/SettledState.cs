@@ -28,7 +28,7 @@ internal sealed class SettledState(Lab lab)
     public async Task ReadAsync()
     {
         if (lab.IsReal) await lab.RequireRealNodesAsync();
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         _files = Files().ToDictionary(file => file, File.ReadAllBytes);
         _parameters = await ParametersAsync();
         _slots = [.. Lab.Slots(await lab.StatusAsync()).Select(slot => slot.Name)];
@@ -38,23 +38,23 @@ internal sealed class SettledState(Lab lab)
 
     /// <param name="wasBroken">True if the previous test failed, so an unfinished command may have left a record in SSM.</param>
     /// <returns>The reason why the cluster cannot be reused, or null if the reset succeeded.</returns>
-    public async Task<string?> PutBackAsync(bool wasBroken, bool keepsStreams)
+    public async Task<string?> ResetAsync(bool wasBroken, bool keepsStreams)
     {
         lab.Begin(Limit);
         try
         {
             Require(lab.Profile == Lab.DefaultProfile, "the last day went on with another profile");
             var volumeSize = lab.Settings.VolumeSizeGiB;
-            PutFilesBack();
+            ResetFiles();
             Require(lab.Settings.VolumeSizeGiB == volumeSize, "the last day enlarged the volumes");
             Require(lab.IsUp, "the embedded AWS was down");
             Require(await RevisionsAsync() == _revisions, "the last day deployed other revisions");
-            await PutParametersBackAsync(wasBroken);
+            await ResetParametersAsync(wasBroken);
             lab.ForgetDetachedVolumes();
             await lab.StartAsync(_slots);
             await lab.UntilAsync(status => Lab.Slots(status).All(slot => slot.InCluster));
-            await _content.PutBackAsync(keepsStreams);
-            await lab.UntilAsync(Lab.IsWhole);
+            await _content.ResetAsync(keepsStreams);
+            await lab.UntilAsync(Lab.IsGreenAndComplete);
             var advice = PrintedAdvice.First((await lab.MustAsync("Status")).Output);
             Require(advice is null, $"Status still advised: {advice?.Line.Trim()}");
             return null;
@@ -75,7 +75,7 @@ internal sealed class SettledState(Lab lab)
         return [.. files.Where(file => !file.StartsWith(temporary, StringComparison.Ordinal))];
     }
 
-    private void PutFilesBack()
+    private void ResetFiles()
     {
         foreach (var file in Files().Except(_files.Keys)) File.Delete(file);
         foreach (var (file, bytes) in _files)
@@ -111,7 +111,7 @@ internal sealed class SettledState(Lab lab)
         return parameters.Where(each => each.Name != LockName).ToDictionary(each => each.Name);
     }
 
-    private async Task PutParametersBackAsync(bool wasBroken)
+    private async Task ResetParametersAsync(bool wasBroken)
     {
         using var aws = new AwsClients(lab.Settings);
         await new SsmLock(new(aws.Ssm, lab.Settings.ParameterPath)).BreakAsync(lab.Cancellation);

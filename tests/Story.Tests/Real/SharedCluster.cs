@@ -6,7 +6,7 @@ namespace Quorum.Stories.Real;
 /// <summary>Shares a cluster between end-to-end tests, because real nodes are slow to start. Only one cluster runs at a time.</summary>
 public sealed class SharedCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan TrialLimit = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan TestLimit = TimeSpan.FromMinutes(30);
 
     private static readonly Place Place =
         Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? Place.Process : Place.Real;
@@ -21,20 +21,20 @@ public sealed class SharedCluster : IAsyncDisposable
 
     /// <summary>Prepares a cluster in the state that the test needs.</summary>
     /// <returns>A description of whether the cluster is new or reused.</returns>
-    internal async Task<string> PrepareAsync(RealTrial trial)
+    internal async Task<string> PrepareAsync(EndToEndTest trial)
     {
         Require(_removal is null, "the run was ended");
         var whyNew = await WhyNewAsync(trial);
         if (whyNew is not null) await OpenAsync(trial);
 
-        await PlayNeededAsync(trial);
+        await RunNeededAsync(trial);
         return $"{_lab!.Settings.ElasticsearchVersion}, {(whyNew is null ? "the cluster of the day before" : $"a new cluster: {whyNew}")}";
     }
 
-    internal async Task<Sight> PlayAsync(RealTrial trial)
+    internal async Task<EndToEndResult> RunAsync(EndToEndTest trial)
     {
         _held[trial.Name] = false;
-        _lab!.Begin(TrialLimit);
+        _lab!.Begin(TestLimit);
         var sight = await trial.Play(_lab);
         _held[trial.Name] = true;
         return sight;
@@ -50,15 +50,15 @@ public sealed class SharedCluster : IAsyncDisposable
         _onSigterm?.Dispose();
     }
 
-    private async Task<string?> WhyNewAsync(RealTrial trial)
+    private async Task<string?> WhyNewAsync(EndToEndTest trial)
     {
         if (_cluster != trial.Cluster) return "the first of its shape";
         if (!trial.BeginsSettled) return null;
 
-        return await _settled!.PutBackAsync(wasBroken: !_held.Last().Value, trial.KeepsStreams);
+        return await _settled!.ResetAsync(wasBroken: !_held.Last().Value, trial.KeepsStreams);
     }
 
-    private async Task OpenAsync(RealTrial trial)
+    private async Task OpenAsync(EndToEndTest trial)
     {
         await CloseAsync();
         _lab = await Lab.OpenAsync(trial.Shape with { Steps = [] }, Place);
@@ -77,13 +77,13 @@ public sealed class SharedCluster : IAsyncDisposable
         _removal.Wait();
     }
 
-    private async Task PlayNeededAsync(RealTrial trial)
+    private async Task RunNeededAsync(EndToEndTest trial)
     {
         if (trial.Needs is null) return;
 
-        var needed = AllTrials.Find(trial.Needs);
-        await PlayNeededAsync(needed);
-        if (!_held.ContainsKey(needed.Name)) await PlayAsync(needed);
+        var needed = AllEndToEndTests.Find(trial.Needs);
+        await RunNeededAsync(needed);
+        if (!_held.ContainsKey(needed.Name)) await RunAsync(needed);
         Require(_held[needed.Name], $"it was not played, because {needed.Name} did not hold");
     }
 }

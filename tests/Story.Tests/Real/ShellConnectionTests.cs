@@ -15,9 +15,9 @@ namespace Quorum.Stories.Real;
 /// </summary>
 internal static class ShellConnectionTests
 {
-    public static readonly RealTrial Trial = new("shell-connection", "a shell in a container carries TLS to the nodes", PlayAsync);
+    public static readonly EndToEndTest Trial = new("shell-connection", "a shell in a container carries TLS to the nodes", RunAsync);
 
-    private static async Task<Sight> PlayAsync(Lab lab)
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         Assert.SkipUnless(lab.IsReal, "simulated nodes have no container");
 

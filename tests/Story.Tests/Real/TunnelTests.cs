@@ -7,10 +7,10 @@ namespace Quorum.Stories.Real;
 /// <summary>Tests the access method used on AWS: a Session Manager tunnel, with AWS's own plugin and TLS to the nodes.</summary>
 internal static class TunnelTests
 {
-    public static readonly RealTrial Roll =
+    public static readonly EndToEndTest Roll =
         new("tunnel-roll", "a change is rolled through the tunnel: nothing lost, never red, no RunCommand", RollAsync);
 
-    private static async Task<Sight> RollAsync(Lab lab)
+    private static async Task<EndToEndResult> RollAsync(Lab lab)
     {
         var plugin = Path.Combine(ProcessRun.Repository, "tests", "Shared", "session-plugin");
         var asked = await ProcessRun.RunAsync(ProcessRun.Start(plugin, lab.Root, ["--version"], null));

@@ -1,6 +1,6 @@
 namespace Quorum.Stories.Restore;
 
-public sealed class IndexNeedsTests : Story
+public sealed class IndexNeedsTests : LabScenario
 {
     private const string Template = """{"index_patterns":["events"],"data_stream":{}}""";
     private const string Synonyms = """{"analysis":{"filter":{"a":{"type":"synonym_graph","synonyms_set":"own","updateable":true}}}}""";

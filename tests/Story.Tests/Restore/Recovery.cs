@@ -12,7 +12,7 @@ namespace Quorum.Stories.Restore;
 internal static class Recovery
 {
     /// <summary>Returns a progress handler that cancels the command when it reports the given step.</summary>
-    public static SynchronousProgress<StageProgress> EndsAt(string item, string? state = null) => new(step =>
+    public static SynchronousProgress<StageProgress> CancelsAt(string item, string? state = null) => new(step =>
     {
         if (step.Item == item && (state ?? step.State) == step.State) throw new OperationCanceledException();
     });

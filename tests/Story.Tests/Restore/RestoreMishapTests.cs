@@ -9,7 +9,7 @@ using Quorum.Snapshots.Repair;
 namespace Quorum.Stories.Restore;
 
 /// <summary>Tests restores that run into rejected requests, concurrent changes, or leftovers from an earlier run.</summary>
-public sealed class RestoreMishapTests : Story
+public sealed class RestoreMishapTests : LabScenario
 {
     private const string Mend = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
     private const string Beside = "RestoreData --restore-indices books --restore-prefix old-";
@@ -20,12 +20,12 @@ public sealed class RestoreMishapTests : Story
     internal override Shape Shape => Shape.Settled;
 
     [Fact]
-    public async Task Mending_RefusedBeforeAndAfterTheReplacement_HoldsWritesOnlyWhileTheCopyIsTheTruth()
+    public async Task Repair_RefusedBeforeAndAfterTheReplacement_BlocksWritesOnlyWhileTheCopyIsNeeded()
     {
         foreach (var index in Damaged) await Lab.FillAsync(index, Documents, replicas: 0);
         await Lab.MustAsync("Snapshot");
         await Lab.LoseVolumesAsync(await Lab.SlotOfAsync("films"));
-        await Lab.UntilCalmAsync();
+        await Lab.UntilShardsSettleAsync();
         var beside = await Lab.MustAsync("RestoreData --restore-indices films --restore-prefix old-");
         Assert.Contains("no original to compare with", beside.Output);
 
@@ -53,15 +53,15 @@ public sealed class RestoreMishapTests : Story
     }
 
     [Fact]
-    public async Task Records_OfMendingsThatCannotGoOn_AreEndedEachInItsOwnWay()
+    public async Task Records_OfRepairsThatCannotResume_AreClosed()
     {
         const string onlyCopy = "quorum-refill-films";
         await Lab.CreateIndexAsync("films");
         await Lab.CreateIndexAsync(onlyCopy);
         using var aws = new AwsClients(Lab.Settings);
-        var store = new MendStore(aws.Ssm, Lab.Settings.ParameterPath, $"{(await Lab.GetAsync("/"))["cluster_uuid"]}");
+        var store = new RepairStore(aws.Ssm, Lab.Settings.ParameterPath, $"{(await Lab.GetAsync("/"))["cluster_uuid"]}");
         var books = await (await Lab.ClientAsync()).DefinitionOfAsync(Lab.Books, default);
-        var wholeAgain = new OpenMend(Lab.Books, "deleted", [0]) { Before = new(books.Uuid, null, false, false) };
+        var wholeAgain = new OpenRepair(Lab.Books, "deleted", [0]) { Before = new(books.Uuid, null, false, false) };
         await BlockAsync(Lab.Books, "true");
         await store.SaveAsync(wholeAgain, default);
 
@@ -122,7 +122,7 @@ public sealed class RestoreMishapTests : Story
     }
 
     [Fact]
-    public async Task WholeCluster_OlderThanTheClusterFolder_GetsThatAppliedAndNamesTheWayBack()
+    public async Task FullRestore_OlderThanTheClusterFolder_AppliesTheFolderAndReportsTheSafetySnapshot()
     {
         await Lab.SendAsync("DELETE", "/books");
         Lab.Copy.Write("cluster/ingest/tidy.json", """{ "processors": [] }""");
@@ -137,7 +137,7 @@ public sealed class RestoreMishapTests : Story
     public async Task Security_InterruptedWhileElasticHasAnOldPassword_IsFinishedWithTodays()
     {
         string[] command = ["--restore-features", "security"];
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.EndsAt("features")));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt("features")));
         await Lab.SendAsync("PUT", "/_security/user/elastic/_password", """{"password":"of-the-snapshots-day"}""");
 
         await Lab.RestoreAsync(command);

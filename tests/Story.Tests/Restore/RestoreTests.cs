@@ -10,29 +10,30 @@ using Quorum.Stories.Roll;
 
 namespace Quorum.Stories.Restore;
 
-public sealed class RestoreTests : Story
+public sealed class RestoreTests : LabScenario
 {
     private const string Allocation = "cluster.routing.allocation.enable", Buckets = "search.max_buckets";
     private const int ManyDocuments = 1200;
 
-    internal static readonly RealTrial[] Trials =
+    internal static readonly EndToEndTest[] Trials =
     [
-        RealTrial.Of<RestoreTests>("restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
-            story => story.Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()),
-        RealTrial.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
+        EndToEndTest.Of<RestoreTests>(
+            "restore", "renamed, after a failure, resumed, and whole from a read-only repository: the same checksum",
+            story => story.Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()),
+        EndToEndTest.Of<RestoreTests>("wipe-slot", "after a halted upgrade the slot joins as a new node: green, no document lost",
             story => story.WipeAfterAHaltedUpgradeAsync()),
     ];
 
     /// <summary>A restore test that is short enough to run on every commit, and leaves the cluster ready for the next test.</summary>
-    internal static readonly RealTrial Short = RealTrial.Of<RestoreTests>(
+    internal static readonly EndToEndTest Short = EndToEndTest.Of<RestoreTests>(
         "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
-        story => story.Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt());
+        story => story.Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt());
 
     private readonly Page _page = new("docs/restore.md");
 
     [Fact]
     [NeedsProcess("the bastion's shell")]
-    public async Task Index_ThatExists_IsNotOverwrittenAndComesBackBesideItOrOnceDeleted()
+    public async Task Index_ThatExists_IsRestoredOnlyUnderANewNameOrOnceDeleted()
     {
         var (books, client) = (await Lab.FillAsync("books"), await Lab.ClientAsync());
         await SnapshotAsync();
@@ -66,7 +67,7 @@ public sealed class RestoreTests : Story
     }
 
     [Fact]
-    public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_ComesBackAsItWas()
+    public async Task Index_RefusedThenInterruptedThenFromAnotherRepository_IsRestoredUnchanged()
     {
         var maps = await Lab.FillAsync("maps", ManyDocuments);
         await SnapshotAsync(checksums: true);
@@ -96,7 +97,7 @@ public sealed class RestoreTests : Story
     }
 
     [Fact]
-    public async Task Index_WhoseFilterMatchesNoNode_ComesBackWithoutIt()
+    public async Task Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt()
     {
         const string box = "index.routing.allocation.require.box";
         var (songs, client) = (await Lab.FillAsync("songs"), await Lab.ClientAsync());
@@ -111,7 +112,7 @@ public sealed class RestoreTests : Story
     }
 
     [Fact]
-    public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_ComesBackWithoutItsAllocationSettings()
+    public async Task GlobalState_FromTheMiddleOfARollAndInterrupted_IsRestoredWithoutItsAllocationSettings()
     {
         await SetAsync(Buckets, "7");
         await SetAsync(Allocation, "primaries");
@@ -238,7 +239,7 @@ public sealed class RestoreTests : Story
         await (await Lab.ClientAsync()).PutSettingsAsync(new Dictionary<string, string?> { [name] = value }, default);
 
     private Task<OperationCanceledException> InterruptedAsync(string[] command, string at) =>
-        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.EndsAt(at)));
+        Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.RestoreAsync(command, progress: Recovery.CancelsAt(at)));
 
     private static async Task<StageException> RefusedAsync(string words, Task run)
     {

@@ -6,12 +6,12 @@ using Quorum.Stories.Real;
 namespace Quorum.Stories.Roll;
 
 /// <summary>Tests commands on a busy cluster, where shards are relocating and snapshots take a long time.</summary>
-public sealed class BusyClusterTests : Story
+public sealed class BusyClusterTests : LabScenario
 {
-    internal static readonly RealTrial Trial = RealTrial.Of<BusyClusterTests>(
+    internal static readonly EndToEndTest Trial = EndToEndTest.Of<BusyClusterTests>(
         "busy-roll",
         "a roll and a Rollback end while a copy moves and a snapshot runs: never red, nothing lost, and a whole snapshot is left",
-        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot());
+        story => story.RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot());
 
     private const string Moved = "moved", Saved = "saved", NextVersion = "8.19.26";
     private const string RecoveryRate = "indices.recovery.max_bytes_per_sec";
@@ -35,12 +35,12 @@ public sealed class BusyClusterTests : Story
     private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
 
     [Fact]
-    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_EndAndLeaveAWholeSnapshot()
+    public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
         var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
-        await RequireThatACancelEndsOnlyTheMoveAsync();
+        await RequireThatACancelStopsOnlyTheMoveAsync();
 
         Lab.ConfigureRecovery("62mb");
         var (rolled, first) = await WhileBusyAsync(
@@ -96,7 +96,7 @@ public sealed class BusyClusterTests : Story
 
     /// <summary>If a run that made no progress requested another run, the workflow would restart itself forever.</summary>
     [Fact]
-    public async Task Deploy_WhoseJobEnds_AsksForAnotherRunOnlyAfterARestart()
+    public async Task Deploy_WhoseJobTimesOut_RequestsAnotherRunOnlyAfterARestart()
     {
         // A run keeps five minutes in reserve, and needs eight more to begin a restart.
         var tooShort = TimeSpan.FromMinutes(13);
@@ -106,7 +106,8 @@ public sealed class BusyClusterTests : Story
         {
             var before = await Lab.TasksAsync();
             var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
-            var job = new RunWatch { Variables = { [RunEnd.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanGoOn };
+            var job =
+                new RunWatch { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanResume };
 
             var run = await Lab.RunAsync(["Deploy"], job);
 
@@ -137,7 +138,7 @@ public sealed class BusyClusterTests : Story
     /// <summary>
     /// Checks that cancelling a shard move on its target node, as a roll does, loses no shard copy and cannot cancel a primary.
     /// </summary>
-    private async Task RequireThatACancelEndsOnlyTheMoveAsync()
+    private async Task RequireThatACancelStopsOnlyTheMoveAsync()
     {
         var client = await Lab.ClientAsync();
         var before = await CopiesAsync();

@@ -8,7 +8,7 @@ namespace Quorum.Stories.Roll;
 /// A roll waits for ILM only if stopping a node would do harm. It never waits for an ILM step that is itself waiting for the roll.
 /// </summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class LifecycleStepTests : Story
+public sealed class LifecycleStepTests : LabScenario
 {
     private const string Deploy = "Deploy --write-proof false";
 
@@ -67,7 +67,7 @@ public sealed class LifecycleStepTests : Story
     [Theory]
     [InlineData("Restart")]
     [InlineData("Rollback")]
-    public async Task Roll_WhileAFailedShrinkPinsItsIndex_SaysHowToRemoveThePinAndSetItAgain(string command)
+    public async Task Roll_WhileAFailedShrinkPinsItsIndex_PrintsHowToRemoveThePinAndSetItAgain(string command)
     {
         Lab.ConfigureRecovery("62mb");
         await Lab.MustAsync(Deploy);
@@ -86,7 +86,7 @@ public sealed class LifecycleStepTests : Story
     }
 
     [Fact]
-    public async Task Rollback_DuringALongDownsample_SaysAtOnceHowToEndItsWait()
+    public async Task Rollback_DuringALongDownsample_PrintsAtOnceHowToStopWaiting()
     {
         Lab.ConfigureRecovery("62mb");
         await Lab.MustAsync(Deploy);

@@ -6,14 +6,14 @@ namespace Quorum.Stories.Roll;
 /// <summary>
 /// A node runs only two outgoing recoveries at a time, so two long shard moves block all other recoveries from that node.
 /// </summary>
-public sealed class LongMoveTests : Story
+public sealed class LongMoveTests : LabScenario
 {
-    internal static readonly RealTrial RecoveryTrial = RealTrial.Of<LongMoveTests>(
+    internal static readonly EndToEndTest RecoveryCase = EndToEndTest.Of<LongMoveTests>(
         "long-moves",
         "a Restart cancels the two long moves that hold back its replicas",
         story => story.Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves());
 
-    internal static readonly RealTrial ProofTrial = RealTrial.Of<LongMoveTests>(
+    internal static readonly EndToEndTest ProofCase = EndToEndTest.Of<LongMoveTests>(
         "long-moves-proof",
         "a Restart has its write proof although long moves occupy every node",
         story => story.Restart_WhileLongMovesOccupyEveryNode_HasItsWriteProof());

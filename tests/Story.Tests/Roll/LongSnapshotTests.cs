@@ -6,14 +6,14 @@ namespace Quorum.Stories.Roll;
 
 /// <summary>Tests rolls during slow snapshots to two repositories. One second here represents one minute on a large cluster.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class LongSnapshotTests : Story
+public sealed class LongSnapshotTests : LabScenario
 {
     private const string Restart = "Restart --write-proof false";
 
     internal override Shape Shape => BackedUp.Shape;
 
     [Fact]
-    public async Task Roll_WhileItWaitsForASnapshot_OftenAsksOnlyForTheVersionOfTheState()
+    public async Task Roll_WhileItWaitsForASnapshot_OftenPollsOnlyTheStateVersion()
     {
         await Lab.MakeSnapshotsTakeAsync(seconds: 300);
         await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");
@@ -26,7 +26,7 @@ public sealed class LongSnapshotTests : Story
     }
 
     [Fact]
-    public async Task Roll_WhileTheSnapshotStatusDoesNotAnswer_WaitsForTheSnapshotAndCompletes()
+    public async Task Roll_WhileTheSnapshotStatusDoesNotRespond_WaitsForTheSnapshotAndCompletes()
     {
         await Lab.MakeSnapshotsTakeAsync(seconds: 90);
         await Lab.SendAsync("PUT", $"/_snapshot/{Own}/long");

@@ -2,9 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Roll;
 
-public sealed class NodeGroupTests : Story
+public sealed class NodeGroupTests : LabScenario
 {
-    private const int Looks = 600;
+    private const int MostPolls = 600;
 
     [Fact]
     [FromNothing]
@@ -24,7 +24,7 @@ public sealed class NodeGroupTests : Story
         using var http = await Lab.HttpAsync();
         for (var look = 1; await DiskBytesAsync(http, nodes["es-hot-a1"].Id) != 600L << 30; look++)
         {
-            Assert.True(look < Looks, "the file system did not grow");
+            Assert.True(look < MostPolls, "the file system did not grow");
             await Lab.PauseAsync();
         }
 

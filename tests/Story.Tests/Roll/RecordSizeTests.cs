@@ -1,7 +1,7 @@
 namespace Quorum.Stories.Roll;
 
 /// <summary>A command's progress record must fit into an SSM parameter, however much work the command has.</summary>
-public sealed class RecordSizeTests : Story
+public sealed class RecordSizeTests : LabScenario
 {
     /// <summary>The snapshots have very long names, which in total take as much space as about 90 names from an SLM policy.</summary>
     [Fact]

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Roll;
 /// A new AMI: provisioned, told of by a deployment, brought out slot by slot under the write proof.
 /// </summary>
 [FromNothing(slotsPerZone: 2)]
-public sealed class RefreshInstancesTests : Story
+public sealed class RefreshInstancesTests : LabScenario
 {
     private const string Ami = "ami-0fedcba9876543210";
 

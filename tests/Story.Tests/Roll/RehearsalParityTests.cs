@@ -15,7 +15,7 @@ namespace Quorum.Stories.Roll;
 
 /// <summary>A rehearsal reads the simulated cluster directly, and must see the same state that a real roll reads over HTTP.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class RehearsalParityTests : Story
+public sealed class RehearsalParityTests : LabScenario
 {
     private const BindingFlags AllProperties = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
     private const int ShardBytes = 32 << 20;
@@ -28,7 +28,7 @@ public sealed class RehearsalParityTests : Story
     [InlineData("RefreshInstances --slot-to-refresh es-a1")]
     public async Task Observation_DuringACommandOnABusyCluster_IsTheSameFieldByField(string command)
     {
-        await using var weather = await Weather.BeginAsync(Lab, seed: 1);
+        await using var load = await BackgroundLoad.BeginAsync(Lab, seed: 1);
         await Lab.SendAsync("PUT", "/aged", """{"settings":{"number_of_shards":3,"index.lifecycle.name":"aging"}}""");
         Lab.World.Do(() => new LifecycleAction(Model, Lab.World.Queue, Model.Cluster!.Index("aged")!).Shrink(Model.Node("es-a1")!.Id));
 

@@ -5,7 +5,7 @@ namespace Quorum.Stories.Roll;
 /// <summary>Changes a cluster's node groups several times while external clients write to it.</summary>
 [FromNothing]
 [Trait(Tier.Name, Tier.Scheduled)]
-public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Story
+public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : LabScenario
 {
     [Fact]
     public async Task ThreeSlots_ToTiersAndBackWithTheRunnerKilledAtEachStep_LoseNothingAndAreNeverRed()

@@ -11,11 +11,11 @@ namespace Quorum.Stories.Roll;
 
 /// <summary>Tests removing slots, and changing the roles and instance types of existing slots.</summary>
 [FromNothing]
-public sealed class ReshapeTests : Story
+public sealed class ReshapeTests : LabScenario
 {
     private const string Promise = "the runner killed at each step: nothing lost, never red, three voters or more";
 
-    internal static readonly RealTrial
+    internal static readonly EndToEndTest
         Shrink = new("shrink", $"six slots become three, {Promise}", ShrinkAsync),
         ChangeMasters = new("masters", $"dedicated masters come and go, {Promise}", ChangeMastersAsync);
 
@@ -48,7 +48,7 @@ public sealed class ReshapeTests : Story
     [Trait(Tier.Name, Tier.Scheduled)]
     public Task DedicatedMasters_OnAndOffWithTheRunnerKilledAtEachStep_LoseNothing() => ChangeMastersAsync(Lab);
 
-    private static async Task<Sight> ShrinkAsync(Lab lab)
+    private static async Task<EndToEndResult> ShrinkAsync(Lab lab)
     {
         await lab.MustDeployAsync();
         using var http = await lab.HttpAsync();
@@ -56,7 +56,7 @@ public sealed class ReshapeTests : Story
         return new(await KilledAtEachStepAsync(lab, new(lab, http), Three, handovers: 0));
     }
 
-    private static async Task<Sight> ChangeMastersAsync(Lab lab)
+    private static async Task<EndToEndResult> ChangeMastersAsync(Lab lab)
     {
         await lab.MustDeployAsync();
         using var http = await lab.HttpAsync();

@@ -10,7 +10,7 @@ namespace Quorum.Stories.Roll;
 internal static class Reshaping
 {
     public static Task<DeploymentPlan> PlanAsync(this Lab lab, QuorumSettings? settings = null) =>
-        lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).MakeAsync(null, default), settings);
+        lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync(null, default), settings);
 
     /// <summary>Starts a deployment, and simulates Ctrl+C when a progress message contains the given words.</summary>
     public static async Task InterruptAsync(this Lab lab, QuorumSettings settings, string words, string item = "reshape")

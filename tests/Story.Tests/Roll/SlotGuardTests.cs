@@ -8,7 +8,7 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stories.Roll;
 
 /// <summary>Tests the safety checks for an infrastructure plan that changes or deletes the volume of slot es-c1.</summary>
-public sealed class SlotGuardTests : Story
+public sealed class SlotGuardTests : LabScenario
 {
     [Fact]
     public async Task Service_OfARemovedSlot_IsDeletedAlone()
@@ -38,7 +38,7 @@ public sealed class SlotGuardTests : Story
 
     [Fact]
     [FromNothing]
-    public async Task Volume_OfAClusterThatNeverFormed_GoesUnasked()
+    public async Task Volume_OfAClusterThatNeverFormed_IsDeletedWithoutACheck()
     {
         await Lab.MustAsync("LocalUp");
         using var context = new StageContext(Lab.Settings, Lab.Clock);

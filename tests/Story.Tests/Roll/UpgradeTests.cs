@@ -14,7 +14,7 @@ namespace Quorum.Stories.Roll;
 
 /// <summary>Tests Elasticsearch version upgrades from start to finish.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class UpgradeTests : Story
+public sealed class UpgradeTests : LabScenario
 {
     /// <summary>
     /// A failed upgrade is not rolled back automatically, because the newer version may have opened the data. One slot stays down while the
@@ -22,7 +22,7 @@ public sealed class UpgradeTests : Story
     /// </summary>
     [Fact]
     [FromNothing]
-    public async Task NewVersion_ThatCannotStart_HaltsAndEachWayOutIsGone()
+    public async Task NewVersion_ThatCannotStart_HaltsAndEachRecoveryOptionWorks()
     {
         var page = new Page("docs/runbooks/failed-upgrade.md");
         var deploy = page.Take("./build.sh Deploy --profile prod");
@@ -44,7 +44,7 @@ public sealed class UpgradeTests : Story
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.RollbackAsync());
         Assert.Contains("an older version cannot use its data path", refused.Message);
         Assert.Equal(page.Take("./build.sh Rollback --profile prod --allow-versions downgrade"), refused.Commands()[0]);
-        await BackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
+        await RollBackAsync("./build.sh Rollback --profile prod --allow-versions downgrade");
 
         // A rollback stays in effect until the configuration changes, so the test deploys a different broken configuration.
         Lab.Configure("no.such.setting: false");
@@ -82,7 +82,7 @@ public sealed class UpgradeTests : Story
             var identity = Path.Combine(Lab.Copy.LocalFolder, "volumes", slot, "quorum", "node.json");
             var former = (string)JsonNode.Parse(File.ReadAllText(identity))!["NodeId"]!;
 
-            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.EndsAt(slot, "emptied")));
+            await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.CancelsAt(slot, "emptied")));
             var wiped = await Lab.WipeAsync(slot);
 
             Assert.Contains("joined with 8.16.4", wiped.Outcome.Summary);
@@ -114,7 +114,7 @@ public sealed class UpgradeTests : Story
             }
         }
 
-        async Task BackAsync(string command)
+        async Task RollBackAsync(string command)
         {
             var given = Lab.By(page.Take(command));
             await Lab.RollbackAsync(older with { AllowVersions = given.AllowVersions, SkipRules = given.SkipRules });
@@ -137,7 +137,7 @@ public sealed class UpgradeTests : Story
         var preview = await Assert.ThrowsAsync<StageException>(
             () => Lab.OnClusterAsync((context, _) => new RollServiceCommand().PreviewOnAsync(context), next));
         var plan = await Lab.OnClusterAsync(
-            (context, _) => new DeploymentPlanner(context).MakeAsync(null, default), next);
+            (context, _) => new DeploymentPlanner(context).CreateAsync(null, default), next);
         var refused = await Assert.ThrowsAsync<StageException>(() => Lab.DeployAsync(next));
 
         Assert.All(

@@ -12,7 +12,7 @@ using Quorum.Secrets;
 namespace Quorum.Stories.Rotation;
 
 /// <summary>TLS, users and their rotation, over the wire.</summary>
-public sealed class SecurityTests : Story
+public sealed class SecurityTests : LabScenario
 {
     [Fact]
     [NeedsProcess("TLS")]

@@ -14,7 +14,7 @@ namespace Quorum.Stories.Running;
 
 /// <summary>Each test causes a failure, runs the command that the error suggests, and checks that the problem is fixed.</summary>
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class AdviceTests : Story
+public sealed class AdviceTests : LabScenario
 {
     [Fact]
     [FromNothing]
@@ -53,20 +53,20 @@ public sealed class AdviceTests : Story
     [Theory]
     [InlineData("es-a1/key")]
     [InlineData("ca-certificate")]
-    public async Task Parameter_Deleted_IsMadeAgainByThePrintedCommand(string name)
+    public async Task Parameter_Deleted_IsRecreatedByThePrintedCommand(string name)
     {
         using var aws = new AwsClients(Lab.Settings);
         var all = await new SecretStore(aws.Ssm, new Redaction()).NamesAsync(Lab.Settings.ParameterPath, default);
         await aws.Ssm.DeleteParameterAsync(new() { Name = all.Single(each => each.EndsWith(name, StringComparison.Ordinal)) });
 
-        var missing = await RefusedAsync(name, LookAsync);
+        var missing = await RefusedAsync(name, CheckAsync);
         Assert.Equal(missing.Commands()[0], (await RefusedAsync("is missing", () => RotateAsync(Lab))).Commands()[0]);
 
         await Lab.FollowAsync(missing);
 
-        await LookAsync();
+        await CheckAsync();
 
-        async Task LookAsync()
+        async Task CheckAsync()
         {
             await Lab.StatusAsync();
             await Lab.OnClusterAsync((context, there) => new VerifyCommand().RunOnAsync(context, there));
@@ -89,7 +89,7 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
-    public async Task AppliedGraph_Damaged_IsMadeAgainAndNoNodeStops()
+    public async Task AppliedGraph_Damaged_IsRecreatedAndNoNodeStops()
     {
         const string file = ".nuke/temp/local/local/applied-graph.json";
         var tasks = await Lab.TasksAsync();
@@ -105,7 +105,7 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
-    public async Task Rollback_HaltedByARule_GoesBackWithThePrintedCommand()
+    public async Task Rollback_HaltedByARule_FinishesWithThePrintedCommand()
     {
         var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
         Lab.ConfigureRecovery("61mb");
@@ -132,7 +132,7 @@ public sealed class AdviceTests : Story
     }
 
     [Fact]
-    public async Task Curl_ForbiddenPath_PrintsOneThatAnswers()
+    public async Task Curl_ForbiddenPath_SuggestsAValidRequest()
     {
         var refused = await RefusedAsync(
             "403", () => Lab.OnClusterAsync((_, there) => CommandCalls.CurlAsync(there, "/books/_search")));

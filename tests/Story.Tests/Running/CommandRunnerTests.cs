@@ -18,7 +18,7 @@ using Quorum.Status;
 namespace Quorum.Stories.Running;
 
 /// <summary>Tests rules that apply to every command. Commands are found by reflection, so new commands are covered automatically.</summary>
-public sealed class CommandRunnerTests : Story
+public sealed class CommandRunnerTests : LabScenario
 {
     private static readonly string[] ReadingVerbs =
         ["Get", "Describe", "List", "BatchGet", "BatchCheck", "Filter", "AssumeRole", "Decrypt"];
@@ -171,7 +171,7 @@ public sealed class CommandRunnerTests : Story
     [Fact]
     [FromNothing]
     [NeedsProcess("an exit code", Tier.Test)]
-    public async Task Options_WrongForSeveralCommandsAndSettings_AreToldAtOnceBeforeTheFirstTarget()
+    public async Task Options_WrongForSeveralCommandsAndSettings_AreReportedTogetherBeforeTheFirstTarget()
     {
         var run = await Lab.Copy.RunAsync(
             "Snapshot", "Drill", "Connect", "--drill-kind", "meteor", "--connect-port", "many", "--zone-count", "2");

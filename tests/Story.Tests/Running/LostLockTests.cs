@@ -6,7 +6,7 @@ using Quorum.Rollout;
 namespace Quorum.Stories.Running;
 
 /// <summary>ECS does not enforce Quorum's cluster lock, so a run that may have lost the lock must stop sending changes.</summary>
-public sealed class LostLockTests : Story
+public sealed class LostLockTests : LabScenario
 {
     [Fact]
     public async Task Run_ThatHasLostTheLock_StillReadsButStopsNoSlot()
@@ -25,7 +25,7 @@ public sealed class LostLockTests : Story
     }
 
     [Fact]
-    public async Task Call_WhoseTermEndsOnItsWayOut_IsNotSent()
+    public async Task Call_WhoseLockExpiresJustBeforeSending_IsNotSent()
     {
         using var aws = new AwsClients(Lab.Settings);
         aws.Permit = () => Task.FromResult<Action?>(() => throw new TransientPortException("too late"));

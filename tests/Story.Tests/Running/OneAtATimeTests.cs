@@ -11,7 +11,7 @@ using Quorum.Rotation;
 namespace Quorum.Stories.Running;
 
 /// <summary>Only one run changes a cluster at a time.</summary>
-public sealed class OneAtATimeTests : Story
+public sealed class OneAtATimeTests : LabScenario
 {
     private static readonly string[] Unshare = ["--pid", "--fork", "--mount-proc"];
 

@@ -7,13 +7,13 @@ namespace Quorum.Stories.Snapshots;
 /// <summary>
 /// Simulates a lost region by removing the embedded AWS, then follows the runbook to rebuild the cluster from the backup and the checkout.
 /// </summary>
-public sealed class LostRegionTests : Story
+public sealed class LostRegionTests : LabScenario
 {
     internal const string Runbook = "region-lost";
 
     private const string Orders = "shop-orders", LostFolder = ".nuke/temp/lost";
 
-    internal static readonly RealTrial[] Trials =
+    internal static readonly EndToEndTest[] Trials =
     [
         new("backup-cluster", "three nodes form one cluster with two repositories, and the drill proves both", DrillAsync),
         new("region-lost", "the runbook rebuilds the cluster from the second folder, and an application logs in", RebuildAsync),
@@ -40,7 +40,7 @@ public sealed class LostRegionTests : Story
         Directory.Move(Lab.At(LostFolder), Lab.At(".nuke/temp/local/old"));
         Lab.AddProfile("old", ("DeployRegion", "eu-central-1"));
         await Lab.MustAsync("LocalUp --profile old");
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         var ofOld = await Lab.SnapshotNamesAsync(Backup);
         Assert.Equal(oldFiles.Count(file => file.EndsWith(".info", StringComparison.Ordinal)), ofOld.Count);
 
@@ -50,7 +50,7 @@ public sealed class LostRegionTests : Story
         Assert.Equal(newFiles, FilesOf(newFolder));
 
         await Lab.MustAsync($"LocalUp --profile {Lab.DefaultProfile}");
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Empty(ofNew.Except(await Lab.SnapshotNamesAsync(Backup)));
     }
 
@@ -80,7 +80,7 @@ public sealed class LostRegionTests : Story
 
     private static List<string> FilesOf(string folder) => [.. Directory.GetFiles(folder).Order(StringComparer.Ordinal)];
 
-    private static async Task<Sight> DrillAsync(Lab lab)
+    private static async Task<EndToEndResult> DrillAsync(Lab lab)
     {
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
@@ -93,7 +93,7 @@ public sealed class LostRegionTests : Story
         return new($"{Lab.BookCount} documents came back from each; policies: {string.Join(", ", await lab.PoliciesAsync())}");
     }
 
-    private static async Task<Sight> RebuildAsync(Lab lab)
+    private static async Task<EndToEndResult> RebuildAsync(Lab lab)
     {
         await lab.MustAsync("Application --application-name shop");
         var (orders, books) = (await lab.FillAsync(Orders, count: 40), await lab.DigestAsync(Lab.Books));

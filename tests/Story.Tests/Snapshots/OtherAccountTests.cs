@@ -12,7 +12,7 @@ namespace Quorum.Stories.Snapshots;
 /// Checks Quorum's repository settings, IAM roles and suggested policies against a simulated bucket in another region and account. Real S3
 /// is not used.
 /// </summary>
-public sealed class OtherAccountTests : Story
+public sealed class OtherAccountTests : LabScenario
 {
     private const string Key = "arn:aws:kms:eu-west-3:222222222222:key/backups";
     private const string AllOfS3 = """{"Statement":{"Effect":"Allow","Action":"s3:*","Resource":"*"}}""";
@@ -21,7 +21,7 @@ public sealed class OtherAccountTests : Story
         Shape.Deployed.With(("InfraOptions", $"{Options};backupKey={Key};gitHubRepository=octo-org@1234/search@9012"))
             .With(("ElasticsearchVersion", "8.19.26"));
 
-    private BackupRights Rights => BackupRights.Of(Lab.Settings.Infra)!;
+    private BackupPermissions Rights => BackupPermissions.Of(Lab.Settings.Infra)!;
 
     private OtherBucket AsPrinted => new(Bucket, "eu-west-3", "222222222222", Rights.BucketPolicy) { Key = (Key, Rights.KeyPolicy!) };
 

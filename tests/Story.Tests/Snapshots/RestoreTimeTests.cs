@@ -6,12 +6,12 @@ using static Quorum.Stories.Snapshots.BackedUp;
 namespace Quorum.Stories.Snapshots;
 
 /// <summary>A restore with --restore-before uses the newest snapshot that cannot contain a write from after the given time.</summary>
-public sealed class RestoreTimeTests : Story
+public sealed class RestoreTimeTests : LabScenario
 {
     internal override Shape Shape => BackedUp.Shape;
 
     [Fact]
-    public async Task Restore_BeforeAnyTime_TakesTheLastSnapshotThatHadEnded()
+    public async Task Restore_BeforeAnyTime_UsesTheLastSnapshotThatHadFinished()
     {
         var counts = new Dictionary<string, long>();
         for (var round = 1; round <= 4; round++)

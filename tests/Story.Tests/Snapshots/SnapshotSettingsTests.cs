@@ -7,12 +7,12 @@ namespace Quorum.Stories.Snapshots;
 /// <summary>
 /// Follows the documentation to change the snapshot settings of a cluster that has only nightly snapshots, as in earlier releases.
 /// </summary>
-public sealed class SnapshotSettingsTests : Story
+public sealed class SnapshotSettingsTests : LabScenario
 {
     internal override Shape Shape => Shape.Settled;
 
     [Fact]
-    public async Task Interval_OfThePage_HoldsAtOnceAndItsSnapshotsExpireAfterTheWayBack()
+    public async Task Interval_OfThePage_AppliesAtOnceAndItsSnapshotsExpireAfterARevert()
     {
         var page = new Page("docs/snapshots.md");
         Assert.Equal(RepositoryGoal.Nightly, Assert.Single(await (await Lab.ClientAsync()).SlmPoliciesAsync(default)));

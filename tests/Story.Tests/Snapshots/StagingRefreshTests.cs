@@ -7,7 +7,7 @@ namespace Quorum.Stories.Snapshots;
 /// Tests copying prod's data to staging. The first cluster is prod, with two repositories and six nodes. Staging has one repository and
 /// three nodes.
 /// </summary>
-public sealed class StagingRefreshTests : Story
+public sealed class StagingRefreshTests : LabScenario
 {
     private const string Prod = $"--profile {Lab.DefaultProfile}", Staging = "--profile copy";
     private const string EventsTemplate = """{"index_patterns":["events"],"data_stream":{}}""";

@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Elasticsearch;
 namespace Quorum.Stories.Snapshots;
 
 /// <summary>A command must reload the synonyms after it has restored them or has started all nodes at the same time.</summary>
-public sealed class SynonymReloadTests : Story
+public sealed class SynonymReloadTests : LabScenario
 {
     private const string Index = """
         {"settings":{"analysis":{"filter":{"words":{"type":"synonym_graph","synonyms_set":"words","updateable":true}}}}}

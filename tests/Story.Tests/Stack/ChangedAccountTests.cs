@@ -8,12 +8,12 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Stack;
 
 /// <summary>Tests changes that are made outside of Pulumi in the AWS account of a running cluster.</summary>
-public sealed class ChangedAccountTests : CompanyStory
+public sealed class ChangedAccountTests : CompanyScenario
 {
     private Inventory Inventory => Lab.World.Get<Inventory>();
 
     [Fact]
-    public async Task Volume_RestoredWhileTheOthersHaveEveryShard_IsAdoptedUnasked()
+    public async Task Volume_RestoredWhileTheOthersHaveEveryShard_IsAdoptedWithoutConfirmation()
     {
         var restored = new VolumeByHand(Lab, "es-a1").Restore(Lab.Clock.Now.AddDays(-1));
 
@@ -22,7 +22,7 @@ public sealed class ChangedAccountTests : CompanyStory
     }
 
     [Fact]
-    public async Task Volumes_ThatDoNotFitOrAreTwo_AreNamedAndNoneIsMade()
+    public async Task Volumes_UnsuitableOrDuplicate_AreReportedAndNoneIsCreated()
     {
         var (first, second) = (new VolumeByHand(Lab, "es-a1"), new VolumeByHand(Lab, "es-b1"));
         var both = $"{first.Restore(Lab.Clock.Now)} and {first.Copy()}";
@@ -131,7 +131,7 @@ public sealed class ChangedAccountTests : CompanyStory
     }
 
     [Fact]
-    public async Task VolumeAndBucket_DeletedByHand_AreToldAsLostAndTheSlotHeals()
+    public async Task VolumeAndBucket_DeletedByHand_AreReportedAsLostAndTheSlotRecovers()
     {
         await Lab.CreateIndexAsync("kept");
         new VolumeByHand(Lab, "es-a1").Delete();
@@ -152,7 +152,7 @@ public sealed class ChangedAccountTests : CompanyStory
     [Theory]
     [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots allows traffic from 0.0.0.0/0 on ports 9200 to 9300")]
     [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots allows traffic from 10.9.0.0/16 on port 9300")]
-    public async Task Rule_ThatEndangersTheCluster_StaysAndIsNamedByAllWhoLook(string source, int from, int to, string danger)
+    public async Task Rule_ThatEndangersTheCluster_StaysAndIsReportedByEveryCheck(string source, int from, int to, string danger)
     {
         AddRule("harmless", "10.9.0.0/16", 9200, 9200);
         Assert.Contains("others have added 1 rule", await InTheWorkflowAsync("Verify"));

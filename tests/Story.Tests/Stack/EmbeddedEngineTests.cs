@@ -12,11 +12,11 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.Stack;
 
 [FromNothing(slotsPerZone: 2)]
-public sealed class EmbeddedEngineTests : Story
+public sealed class EmbeddedEngineTests : LabScenario
 {
     /// <summary>Each step's number refers to a recorded run of real Pulumi. The step must fail if and only if that run failed.</summary>
     [Fact]
-    public async Task Engine_InTheRecordedLifeOfAStack_AnswersAsPulumiDid()
+    public async Task Engine_InTheRecordedLifeOfAStack_RespondsAsPulumiDid()
     {
         await Lab.MustAsync("LocalUp");
         using var engine = new StackAccess(Lab.Clock, null, null).EngineOf(Lab.Settings, writes: true, Lab.Quiet);
@@ -28,7 +28,7 @@ public sealed class EmbeddedEngineTests : Story
         await StepAsync(2, () => engine.RefreshAsync(null, default));
         await StepAsync(3, engine.UnlockAsync);
         await StepAsync(4, () => engine.RefreshAsync(null, default));
-        await StepAsync(6, () => engine.MendAsync(new() { Adopted = [.. state.PendingCreates] }, default));
+        await StepAsync(6, () => engine.EditStateAsync(new() { Adopted = [.. state.PendingCreates] }, default));
         await StepAsync(7, () => engine.RefreshAsync(null, default));
         await StepAsync(8, () => engine.ApplyAsync(false, default), refusing: "es-b1-group");
         await StepAsync(9, () => engine.ApplyAsync(false, default));
@@ -43,12 +43,12 @@ public sealed class EmbeddedEngineTests : Story
             [$"refresh {afterTheLoss.Gone.Single().Name} old", $"create {afterTheLoss.Creates.Single().Name} new"]);
         Assert.Equal((1, 0), (afterTheLoss.Steps.Count, afterTheLoss.Blocked.Count));
 
-        await engine.MendAsync(new() { Forgotten = [state.Graph.Named("smoke-document")!.Urn] }, default);
+        await engine.EditStateAsync(new() { Forgotten = [state.Graph.Named("smoke-document")!.Urn] }, default);
         var failure = await Assert.ThrowsAsync<RefusedCallException>(() => engine.ApplyAsync(false, default));
         await StepAsync(22, () => Task.FromException(failure));
         Assert.Equal(Recorded.Steps(22, "resOpFailedEvent"), failure.FailedCreates.Select(create => $"create {create.Name} new"));
         Assert.Empty(state.Pending);
-        await engine.MendAsync(new() { Adopted = failure.FailedCreates }, default);
+        await engine.EditStateAsync(new() { Adopted = failure.FailedCreates }, default);
         await StepAsync(9, () => engine.ApplyAsync(true, default));
 
         var plan = DestroyPlan.Of(state.Graph, []);
@@ -78,7 +78,7 @@ public sealed class EmbeddedEngineTests : Story
         }
 
         static string TraitsOf(StackState state) =>
-            $"pending: {state.Pending.Count > 0}, outputs: {StackSlots.Told(state.Graph) is not null}";
+            $"pending: {state.Pending.Count > 0}, outputs: {StackSlots.SavedOutputs(state.Graph) is not null}";
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class EmbeddedEngineTests : Story
     }
 
     [Fact]
-    public async Task Stage_SameSettingsAgain_TakesTheKeptGraphAndMendsOnlyDrift()
+    public async Task Stage_SameSettingsAgain_UsesTheCachedGraphAndRepairsOnlyDrift()
     {
         await Lab.MustAsync("ProvisionInfra");
         var runner = new Runner();

@@ -5,7 +5,7 @@ namespace Quorum.Stories.Stack;
 [UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
-public sealed class PulumiVariableTests : Story
+public sealed class PulumiVariableTests : LabScenario
 {
     private const string Value = "from-the-shell";
 

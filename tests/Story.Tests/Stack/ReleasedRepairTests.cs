@@ -6,10 +6,10 @@ namespace Quorum.Stories.Stack;
 
 /// <summary>Tests the Pulumi states that release 1.3.0 left behind when it refreshed the entire stack after a failed update.</summary>
 [FromNothing]
-public sealed class ReleasedRepairTests : CompanyStory
+public sealed class ReleasedRepairTests : CompanyScenario
 {
     [Fact]
-    public async Task Tag_ThatARefreshSavedAsOurs_StaysWhileTheTeamsFormerTagIsRemoved()
+    public async Task Tag_ThatARefreshSavedAsOurs_StaysWhileTheTeamsPreviousTagIsRemoved()
     {
         await Lab.MustAsync("ProvisionInfra");
         foreach (var resource in Account.Graph.Resources.ToList()) AsSomebodyElse(resource, AddTheTeamsTag);
@@ -22,7 +22,7 @@ public sealed class ReleasedRepairTests : CompanyStory
         Assert.DoesNotContain("Owner", InTheAccount("es-a1-data").Tags().Keys);
         Assert.Contains("tags added by others: kept", run.Output);
 
-        static void AddTheTeamsTag(JsonObject inputs) => StackTrial.SetTag(inputs, "Owner", "search");
+        static void AddTheTeamsTag(JsonObject inputs) => StackCase.SetTag(inputs, "Owner", "search");
     }
 
     [Fact]

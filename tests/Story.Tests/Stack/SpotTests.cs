@@ -14,7 +14,7 @@ namespace Quorum.Stories.Stack;
 /// Fallback instance types give an Auto Scaling group a mixed instances policy. Release 1.3.0 omitted the policy's On-Demand percentage, so
 /// the group launched Spot instances.
 /// </summary>
-public sealed class SpotTests : CompanyStory
+public sealed class SpotTests : CompanyScenario
 {
     private const string Fallbacks = "fallbackInstanceTypes", Switch = "UpdateAutoScalingGroup", Terminate = "TerminateInstances";
 
@@ -28,7 +28,7 @@ public sealed class SpotTests : CompanyStory
     {
         await SwitchGroupsToSpotAsync(lab);
         await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
-        await lab.UntilAsync(Lab.IsWhole);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.All(await lab.InstancesAsync("running"), instance => Assert.Equal("spot", instance.InstanceLifecycle?.Value));
     }
 
@@ -119,7 +119,7 @@ public sealed class SpotTests : CompanyStory
     }
 
     [Fact]
-    public async Task Rollback_OfADeploymentThatAlsoLeftSpot_TakesTheChangeBack()
+    public async Task Rollback_OfADeploymentThatAlsoLeftSpot_RevertsTheChange()
     {
         await MoveToSpotAsync(Lab);
         var revisions = Lab.Revisions(await Lab.TasksAsync());
@@ -133,7 +133,7 @@ public sealed class SpotTests : CompanyStory
     }
 
     [Fact]
-    public async Task Rollback_AfterAKilledMoveOffSpot_TakesBackTheDeploymentOfTheLastRelease()
+    public async Task Rollback_AfterAKilledMoveOffSpot_RevertsTheDeploymentOfTheLastRelease()
     {
         var revisions = Lab.Revisions(await Lab.TasksAsync());
         Lab.ConfigureRecovery("70mb");
@@ -175,7 +175,7 @@ public sealed class SpotTests : CompanyStory
         await InTheWorkflowAsync("ProvisionInfra");
         slot.Do(struck => struck.Inventory.ClosedZones.Clear());
 
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Equal(["es-a1", "es-b1"], OnSpot);
     }
 

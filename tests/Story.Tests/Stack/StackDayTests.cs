@@ -15,7 +15,7 @@ namespace Quorum.Stories.Stack;
 
 /// <summary>Failure scenarios for a stack. They run with both the embedded engine and the Pulumi engine.</summary>
 [FromNothing]
-public abstract class StackDays : Story
+public abstract class StackDays : LabScenario
 {
     private protected const string Provision = "ProvisionInfra";
 
@@ -80,7 +80,7 @@ public abstract class StackDays : Story
     }
 
     [Fact]
-    public async Task RuleAndRole_WhoseAnswersAreLost_AreAdoptedInTheSameRun()
+    public async Task RuleAndRole_WhoseResponsesAreLost_AreAdoptedInTheSameRun()
     {
         using var engine = await BeginAsync();
         using var http = Client();
@@ -213,7 +213,7 @@ public sealed class EmbeddedDayTests : StackDays
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task State_ThatAReleaseDestroyedWhollyOrInPart_GoesOnWithItsData(bool hasGraph)
+    public async Task State_ThatAReleaseDestroyedFullyOrPartly_KeepsItsData(bool hasGraph)
     {
         await Lab.MustAsync("Deploy");
         await Lab.CreateIndexAsync("kept");
@@ -233,7 +233,7 @@ public sealed class EmbeddedDayTests : StackDays
     }
 
     [Fact]
-    public async Task State_DestroyedThenOpenedInAnotherFolder_GoesOnWithItsData()
+    public async Task State_DestroyedThenOpenedInAnotherFolder_KeepsItsData()
     {
         await Lab.MustAsync("Deploy");
         await Lab.CreateIndexAsync("kept");
@@ -271,7 +271,7 @@ public sealed class EmbeddedDayTests : StackDays
     }
 
     [Fact]
-    public async Task Create_WhoseAnswerIsLost_IsAdoptedOnlyWithTheClustersTag()
+    public async Task Create_WhoseResponseIsLost_IsAdoptedOnlyWithTheClustersTag()
     {
         await BeginAsync();
         var provider = Lab.World.Get<Provider>();
@@ -363,7 +363,7 @@ public sealed class PulumiDayTests : StackDays
     }
 
     [Fact]
-    public async Task State_MovedAsTheRunbookSays_GoesOnAndTheOldOneIsRefused()
+    public async Task State_MovedAsTheRunbookSays_WorksAndTheOldOneIsRefused()
     {
         using var aws = (OnAws)(await BeginAsync())!;
         await Lab.MustAsync(Provision);

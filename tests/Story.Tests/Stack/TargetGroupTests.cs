@@ -7,7 +7,7 @@ using Quorum.Stories.Stack.Company;
 namespace Quorum.Stories.Stack;
 
 /// <summary>Auto Scaling launches no instance for a group whose target group was deleted.</summary>
-public sealed class TargetGroupTests : CompanyStory
+public sealed class TargetGroupTests : CompanyScenario
 {
     [Fact]
     public async Task Balancer_SwitchedOnAndOff_IsDetachedAndTheTeamsTargetGroupStays()
@@ -44,14 +44,14 @@ public sealed class TargetGroupTests : CompanyStory
     {
         await ProvisionAsync(loadBalancer: "false");
         Attach("es-b1", TeamsBalancer.GroupArn.Replace(TeamsBalancer.Name, $"{Lab.ClusterName}-es"));
-        new StruckSlot(Lab, "es-b1").Do(slot => slot.EndInstance());
+        new StruckSlot(Lab, "es-b1").Do(slot => slot.TerminateInstance());
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await InTheWorkflowAsync("Status"));
 
         await InTheWorkflowAsync("ProvisionInfra");
 
         Assert.Empty(AttachedTo("es-b1"));
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
     }
 
     private IEnumerable<string> AttachedTo(string slot) => InTheAccount($"{slot}-group").TargetGroups;

@@ -13,7 +13,7 @@ namespace Quorum.Stories.Stack;
 [UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
-public sealed class WrongStackTests : Story
+public sealed class WrongStackTests : LabScenario
 {
     /// <summary>Targets that affect only the local machine and the checkout.</summary>
     private static readonly string[] WithoutACluster =

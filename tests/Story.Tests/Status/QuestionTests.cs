@@ -3,7 +3,7 @@ using Quorum.Stories.Snapshots;
 namespace Quorum.Stories.Status;
 
 /// <summary>Checks that common questions about a running cluster get a readable answer, and that the suggested commands work.</summary>
-public sealed class QuestionTests : Story
+public sealed class QuestionTests : LabScenario
 {
     internal override Shape Shape => BackedUp.Shape;
 
@@ -25,7 +25,7 @@ public sealed class QuestionTests : Story
     [Theory]
     [InlineData("Application")]
     [InlineData("Reader")]
-    public async Task Logins_WithoutAName_SayWhoMayReadAndWriteWhat(string target)
+    public async Task Logins_WithoutAName_ListWhoMayReadAndWriteWhat(string target)
     {
         await Lab.MustAsync("Application --application-name shop");
         await Lab.MustAsync("Reader --reader-name ann --reader-indices shop-*");
@@ -44,7 +44,7 @@ public sealed class QuestionTests : Story
     }
 
     [Fact]
-    public async Task Status_WithThreeReplicasOnThreeNodes_SaysWhyAndItsCommandMakesItGreen()
+    public async Task Status_WithThreeReplicasOnThreeNodes_ReportsTheCauseAndItsCommandFixesIt()
     {
         await Lab.FillAsync("notes", documents: 1, replicas: 2);
         await Lab.SendAsync("PUT", "/notes/_settings", """{"index.number_of_replicas":3}""");
@@ -53,7 +53,7 @@ public sealed class QuestionTests : Story
 
         Assert.Contains("notes has too many replicas: each of the 3 eligible nodes already has a copy", status);
         await Lab.MustAsync(PrintedAdvice.First(status)!.Commands[0]);
-        await Lab.UntilAsync(Lab.IsWhole);
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.Equal(3 * Lab.Shards, await Lab.StartedCopiesAsync("notes"));
     }
 
@@ -71,7 +71,7 @@ public sealed class QuestionTests : Story
     }
 
     [Fact]
-    public async Task Smoke_WithABadHealthReport_SaysTheCauseAndItsCommandFixesIt()
+    public async Task Smoke_WithABadHealthReport_ReportsTheCauseAndItsCommandFixesIt()
     {
         await Lab.SendAsync("POST", "/_slm/stop");
 

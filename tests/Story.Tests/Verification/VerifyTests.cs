@@ -14,7 +14,7 @@ namespace Quorum.Stories.Verification;
 
 /// <summary>The preflight with the execution role's rights.</summary>
 [NeedsProcess("the bastion's shell")]
-public sealed class VerifyTests : Story
+public sealed class VerifyTests : LabScenario
 {
     [Fact]
     public async Task Verify_OneFaultAfterTheOther_FailsExactlyItsCheck()
@@ -50,7 +50,7 @@ public sealed class VerifyTests : Story
         Assert.Contains("bastion", Failed(await VerifyAsync(ssm)));
         await SilentClusterKeepsItsSlotsAsync();
         await Lab.OpenZonesAsync(true, "abc");
-        await Lab.BringBackAsync();
+        await Lab.RecoverAllSlotsAsync();
     }
 
     private async Task SilentClusterKeepsItsSlotsAsync()

@@ -15,12 +15,12 @@ internal sealed class NewRepository
     {
         _root = root;
         Folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder ?? "."));
-        var right = folder is null ? "must be set, e.g. --new-folder ../search"
+        var expected = folder is null ? "must be set, e.g. --new-folder ../search"
             : $"{Folder}{Path.DirectorySeparatorChar}".StartsWith($"{root}{Path.DirectorySeparatorChar}", StringComparison.Ordinal)
                 ? "a folder outside this clone, e.g. ../search"
             : File.Exists(Folder) || HasFiles ? "a new or empty folder"
             : null;
-        if (right is not null) throw new InputException([new(nameof(IPack.NewFolder), folder ?? "", right)]);
+        if (expected is not null) throw new InputException([new(nameof(IPack.NewFolder), folder ?? "", expected)]);
     }
 
     public string Folder { get; }

@@ -19,9 +19,9 @@ internal static partial class Template
 
     private const string BaseLock = "images/elasticsearch/base.lock.json";
     private const string OwnFiles = "workshop/Template/files";
-    private const string TheirCall = "uses: {{repository}}/${file}@{{commit}}";
+    private const string RemoteWorkflowCall = "uses: {{repository}}/${file}@{{commit}}";
 
-    private static readonly string[] AsTheyAre =
+    private static readonly string[] CopiedUnchanged =
     [
         "build.cmd", "build.ps1", "build.sh", "global.json", "build/Build.cs", "build/_build.csproj",
         "infra/Infra.csproj", "infra/Program.cs", "infra/Pulumi.yaml",
@@ -71,7 +71,7 @@ internal static partial class Template
     {
         source ??= WorkflowSource.Of(root);
         var files = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var path in AsTheyAre) files[path] = Read(path);
+        foreach (var path in CopiedUnchanged) files[path] = Read(path);
         foreach (var path in Profiles) files[path] = OurAccount().Replace(OurName().Replace(Read(path), "{{name}}"), "");
         foreach (var path in Profiles) files[path] = OurElasticsearch().Replace(files[path], FirstElasticsearch);
         files[BaseLock] = ForTheFirstVersion(Read(BaseLock));
@@ -83,7 +83,8 @@ internal static partial class Template
         }
         var workflows = Workflows.Select(name => $".github/workflows/{name}.yml").ToList();
         foreach (var path in workflows)
-            files[path] = OwnWorkflow().Replace(OnlyOurs().Replace(Read(path).ReplaceLineEndings("\n"), ""), TheirCall);
+            files[path] =
+                OwnWorkflow().Replace(ExcludedFromTemplate().Replace(Read(path).ReplaceLineEndings("\n"), ""), RemoteWorkflowCall);
         foreach (var file in Directory.EnumerateFiles(Path.Combine(root, OwnFiles), "*", SearchOption.AllDirectories))
             files[Path.GetRelativePath(Path.Combine(root, OwnFiles), file)] = Read(file)
                 .Replace("{{packed-repository}}", source.Repository, StringComparison.Ordinal)
@@ -143,7 +144,7 @@ internal static partial class Template
 
     // Matches a line marked "# not in the template" and the indented block below it.
     [GeneratedRegex(@"(?m)^(?<indent> *)\S.* # not in the template\n(\k<indent> .*\n|\n)*")]
-    private static partial Regex OnlyOurs();
+    private static partial Regex ExcludedFromTemplate();
 
     [GeneratedRegex(@"uses: \./(?<file>\S+)")]
     private static partial Regex OwnWorkflow();

@@ -13,11 +13,11 @@ internal sealed partial record WorkflowSource(string Repository, string Commit, 
 
     public static WorkflowSource Of(string root) => Of(root, Environment.GetEnvironmentVariable("GITHUB_REPOSITORY"));
 
-    /// <param name="ofTheRun">The repository of the current GitHub Actions run, if any.</param>
-    public static WorkflowSource Of(string root, string? ofTheRun)
+    /// <param name="actionsRepository">The repository of the current GitHub Actions run, if any.</param>
+    public static WorkflowSource Of(string root, string? actionsRepository)
     {
-        var inActions = !string.IsNullOrEmpty(ofTheRun);
-        var address = OnGitHub().Match(inActions ? $"github.com:{ofTheRun}" : Git(root, "ls-remote", "--get-url") ?? "");
+        var inActions = !string.IsNullOrEmpty(actionsRepository);
+        var address = OnGitHub().Match(inActions ? $"github.com:{actionsRepository}" : Git(root, "ls-remote", "--get-url") ?? "");
         var repository = address.Success ? address.Groups["name"].Value : NoRepository;
         var commit = Git(root, "rev-parse", "--verify", "HEAD") ?? NoCommit;
         if (repository == NoRepository || commit == NoCommit)

@@ -19,7 +19,7 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     public string? Trial => Values("Trial").FirstOrDefault();
 
     /// <summary>Whether this test runs the complete interruption property test for one situation.</summary>
-    public bool IsOfTheLaw => Values("Law").Contains("Interruptions");
+    public bool IsInterruptionTest => Values("Law").Contains("Interruptions");
 
     public bool IsOfEveryCommit => Values(Tiers.EveryCommit) is not [];
 

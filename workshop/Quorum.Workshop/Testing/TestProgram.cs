@@ -13,7 +13,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     /// A script that runs a program at low priority. It also lowers the priority of the session (autogroup), because Linux divides CPU time
     /// among sessions and containers before it applies a process's nice value.
     /// </summary>
-    private const string InSpareTime = """{ echo 15 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 15 "$@" """;
+    private const string LowPriorityScript = """{ echo 15 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 15 "$@" """;
 
     /// <summary>A test program that prints nothing for this long is considered hung. No single test takes this long.</summary>
     private static readonly TimeSpan Silence = TimeSpan.FromHours(1);
@@ -46,21 +46,21 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
         var log = new List<string>();
         var hasFailed = false;
         // The interruption property test has no real-time deadlines, so it runs at a lower CPU priority than the other tests.
-        var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsOfTheLaw), cancellation);
+        var exit = await ExecuteAsync(["@@", $"{files}.rsp"], Read, yields: chosen.All(test => test.IsInterruptionTest), cancellation);
 
         var missing = reader.Missing.ToList();
         if (exit != 0 && (!hasFailed || missing.Count > 0))
-            Tell(new(part, TestEnd.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
-        missing.ForEach(Tell);
+            Report(new(part, TestEnd.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
+        missing.ForEach(Report);
         File.WriteAllLines($"{files}.log", log);
 
         void Read(string line)
         {
             if (!ResultReader.IsMessage(line)) log.Add(line);
-            else if (reader.Read(line) is { } result) Tell(result);
+            else if (reader.Read(line) is { } result) Report(result);
         }
 
-        void Tell(TestResult result)
+        void Report(TestResult result)
         {
             hasFailed |= result.End == TestEnd.Failed;
             log.Add($"{result.End} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
@@ -71,7 +71,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     private async Task<int> ExecuteAsync(string[] arguments, Action<string> read, bool yields, CancellationToken cancellation)
     {
         var start = yields && OperatingSystem.IsLinux()
-            ? DotNet.StartOf("setsid", root, ["sh", "-c", InSpareTime, "sh", "dotnet", Program, .. arguments])
+            ? DotNet.StartOf("setsid", root, ["sh", "-c", LowPriorityScript, "sh", "dotnet", Program, .. arguments])
             : DotNet.StartOf("dotnet", root, [Program, .. arguments]);
         foreach (var (name, value) in variables) start.Environment[name] = value;
 
@@ -99,7 +99,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
     /// </summary>
     private void End(Process process)
     {
-        if (variables.ContainsKey(TrialChoice.Variable) && !OperatingSystem.IsWindows())
+        if (variables.ContainsKey(EndToEndChoice.Variable) && !OperatingSystem.IsWindows())
         {
             using var signal = Process.Start("sh", ["-c", $"kill {process.Id}"]);
             process.WaitForExit(TimeSpan.FromMinutes(1));

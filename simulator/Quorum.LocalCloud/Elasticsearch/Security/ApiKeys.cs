@@ -70,7 +70,7 @@ internal static class ApiKeys
 
         var pair = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(encoded.Replace('+', '-').Replace('/', '_')));
         if (pair.Split(':', 2) is not [var id, var secret]) throw Refused("invalid ApiKey value");
-        if (SecurityDocuments.AreAway(state)) throw Refused($"apikey authentication for id {id} encountered a failure");
+        if (SecurityDocuments.AreUnavailable(state)) throw Refused($"apikey authentication for id {id} encountered a failure");
 
         var key = Find(state, id) ?? throw Refused($"unable to find apikey with id {id}");
         if (key.Invalidation is not null) throw Refused($"api key [{id}] has been invalidated");

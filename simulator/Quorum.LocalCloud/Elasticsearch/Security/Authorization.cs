@@ -9,21 +9,21 @@ internal static class Authorization
     /// The actions that are authorized in two steps. First, the caller needs the privilege on at least one index. Later, each document or
     /// the owner of the scroll is checked.
     /// </summary>
-    private static readonly string[] OfSeveralSteps =
+    private static readonly string[] CompositeActions =
     [
         "indices:data/write/bulk", "indices:data/write/index", "indices:data/write/delete", "indices:data/read/mget",
         "indices:data/read/scroll",
     ];
 
     /// <summary>The actions whose path takes a single index name. A comma counts as part of the name, and wildcards are rejected.</summary>
-    private static readonly string[] OfOneIndex =
+    private static readonly string[] SingleIndexActions =
         ["indices:data/read/get", "indices:admin/create", "indices:admin/rollover", "indices:admin/data_stream/create"];
 
     /// <exception cref="RestError">The caller is not authorized (403), or the request uses a wildcard that is not allowed
     /// (400).</exception>
     public static void Check(Caller caller, RestCall call, Route route)
     {
-        foreach (var action in route.Actions.Where(action => !IsOwnBusiness(caller, action, call))) Check(caller, call, route, action);
+        foreach (var action in route.Actions.Where(action => !IsSelfService(caller, action, call))) Check(caller, call, route, action);
     }
 
     /// <param name="caller">The authenticated user, or null if the node has security disabled.</param>
@@ -36,7 +36,7 @@ internal static class Authorization
         var refused = indices.Where(index => !caller.May(action, index)).ToArray();
         if (refused.Length == 0 && caller.May(action)) return;
 
-        RequireKnownRights(caller);
+        RequireKnownPrivileges(caller);
         var kind = Privileges.IsOfCluster(action) ? "cluster" : "index";
         var granting = string.Join(",", Privileges.Granting(action));
         throw Denied(caller, action, $"{Where(refused)}, this action is granted by the {kind} privileges [{granting}]");
@@ -55,9 +55,9 @@ internal static class Authorization
     /// Throws a "not modelled" error if the simulator does not know all of the caller's privileges. Denying the request could be wrong,
     /// because a real node might allow it.
     /// </summary>
-    public static void RequireKnownRights(Caller caller)
+    public static void RequireKnownPrivileges(Caller caller)
     {
-        if (caller.UnknownRights is { } unknown) throw RestError.NotModelled(unknown);
+        if (caller.UnknownPrivileges is { } unknown) throw RestError.NotModelled(unknown);
     }
 
     public static RestError Denied(Caller caller, string action, string why) =>
@@ -65,17 +65,17 @@ internal static class Authorization
 
     private static void Check(Caller caller, RestCall call, Route route, string action)
     {
-        if (Privileges.IsOfCluster(action) || (OfSeveralSteps.Contains(action) && caller.May(action))) Require(caller, action);
-        else if (OfOneIndex.Contains(action)) RequireOnOne(caller, action, call["index"]!);
+        if (Privileges.IsOfCluster(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
+        else if (SingleIndexActions.Contains(action)) RequireOnOne(caller, action, call["index"]!);
         // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
         else Require(caller, action, [.. new IndexChoice(call, route).Named]);
     }
 
-    private static bool IsOwnBusiness(Caller caller, string action, RestCall call) => action switch
+    private static bool IsSelfService(Caller caller, string action, RestCall call) => action switch
     {
         $"{OfUsers}/authenticate" or $"{OfUsers}/list_privileges" => true,
         $"{OfUsers}/change_password" => caller.Key is null && call["name"] == caller.Name,
-        _ => ApiKeyChoice.IsOwnBusiness(caller, action, call),
+        _ => ApiKeyFilter.IsSelfService(caller, action, call),
     };
 
     private static string Where(string[] refused)

@@ -32,16 +32,16 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     /// A description of a role or name pattern that may grant the caller more privileges on a real node than in the simulator. Null if all
     /// of the caller's privileges are modelled.
     /// </summary>
-    internal string? UnknownRights
+    internal string? UnknownPrivileges
     {
         get
         {
-            var role = Roles.FirstOrDefault(ReservedRoles.HasUnknownRights);
+            var role = Roles.FirstOrDefault(ReservedRoles.HasUnknownPrivileges);
             if (role is not null) return $"the privileges of the built-in role {role}";
 
             var patterns = Rights.SelectMany(each => each.Indices.SelectMany(rights => rights.Names).Concat(each.RunAs));
             var pattern = patterns.FirstOrDefault(each => !NamePattern.Of(each).IsModelled);
-            return pattern is null ? LimitedBy?.UnknownRights : $"the pattern {pattern} in a role";
+            return pattern is null ? LimitedBy?.UnknownPrivileges : $"the pattern {pattern} in a role";
         }
     }
 
@@ -57,7 +57,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
     /// Returns whether a write privilege lets the caller update the index's mappings. Elasticsearch allows this for backward compatibility,
     /// except on data streams.
     /// </summary>
-    private bool MayMapByOldRule(string? index)
+    private bool HasLegacyMappingPrivilege(string? index)
     {
         var isOfStream = index is not null && Rest.StreamOf(index) is not null;
         return !isOfStream && On(index).Intersect(["create_doc", "create", "index", "write"]).Any();
@@ -65,7 +65,7 @@ public sealed record Caller(string Name, IReadOnlyList<string> Roles, IReadOnlyL
 
     private bool RolesGrant(string action, string? index)
     {
-        if (action is Privileges.AddFields or "indices:admin/mapping/put" && MayMapByOldRule(index)) return true;
+        if (action is Privileges.AddFields or "indices:admin/mapping/put" && HasLegacyMappingPrivilege(index)) return true;
 
         var privileges = Privileges.IsOfCluster(action) ? Rights.SelectMany(role => role.Cluster) : On(index);
         return privileges.Any(privilege => Privileges.Grants(privilege, action));

@@ -46,7 +46,7 @@ internal static class ReservedRoles
     public static IReadOnlyDictionary<string, StoredRole> All { get; } = BuiltIns.Roles.Concat(Deprecated).ToDictionary(name => name, Of);
 
     /// <summary>Returns whether the role may have privileges on a real cluster that the simulator does not model.</summary>
-    public static bool HasUnknownRights(string name) => All.ContainsKey(name) && !Modelled.ContainsKey(name);
+    public static bool HasUnknownPrivileges(string name) => All.ContainsKey(name) && !Modelled.ContainsKey(name);
 
     private static StoredRole Of(string name)
     {

@@ -87,7 +87,7 @@ public static class SecurityDocuments
         ["remote_monitoring_user"] = Unset("remote_monitoring_collector", "remote_monitoring_agent"),
     };
 
-    public static bool AreAway(ClusterState? state) => state?.Index(Index) is { Shards: [{ Primary.Active: false }, ..] };
+    public static bool AreUnavailable(ClusterState? state) => state?.Index(Index) is { Shards: [{ Primary.Active: false }, ..] };
 
     public static string UserId(string name) => $"user-{name}";
 

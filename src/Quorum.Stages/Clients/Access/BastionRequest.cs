@@ -66,13 +66,13 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
                 $"the request's body is {body.Length} characters after compression, "
                     + $"but the limit through SSM is {CurlScript.MaxBodyCharacters}: send fewer documents at a time");
 
-        var call = request.Options.TryGetValue(CommandWay.Call, out var ownCall) ? ownCall : null;
+        var call = request.Options.TryGetValue(RunCommandState.Call, out var ownCall) ? ownCall : null;
         var secret = request.Options.TryGetValue(SecretInBody.Key, out var inBody) ? inBody.Parameter : null;
         return new(request.Method, request.RequestUri!, type, body)
         {
             Call = call,
             Secret = secret,
-            AsksForVersion8 = AcceptHeader.AsksForVersion8(request),
+            AsksForVersion8 = AcceptHeader.RequestsVersion8(request),
         };
     }
 
@@ -100,14 +100,14 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
 /// <summary>The result that the bastion's script reports for one request.</summary>
 /// <param name="Length">The size of the body in bytes. In the script's output, the bodies follow the list of results.</param>
 /// <param name="Failure">The kind of failure, or null if the node responded.</param>
-internal sealed record BastionAnswer(
+internal sealed record BastionResponse(
     int Length, int Status = 0, string Type = "", string? Failure = null, string? Why = null)
 {
     /// <summary>
     /// The response to an API key request that Quorum refuses to send. It is formatted as an Elasticsearch error, so that every client
     /// displays it.
     /// </summary>
-    public static BastionAnswer KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
+    public static BastionResponse KeyRefused { get; } = new(Length: 0, (int)HttpStatusCode.BadRequest, "application/json")
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
@@ -140,7 +140,7 @@ internal sealed record BastionAnswer(
         {
             RequestMessage = request,
             Content = content,
-            Headers = { { CommandWay.Header, "true" } },
+            Headers = { { RunCommandState.Header, "true" } },
         };
     }
 }

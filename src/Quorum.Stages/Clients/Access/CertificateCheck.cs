@@ -44,7 +44,7 @@ internal static class CertificateCheck
     /// <summary>
     /// Returns true if an error reports an expired certificate. The error may come from this class, or from Python or curl on the bastion.
     /// </summary>
-    public static bool SaysExpired(string why) =>
+    public static bool ReportsExpiry(string why) =>
         why.Contains("certificate has expired", StringComparison.Ordinal)
         || (why.Contains("TLS: ", StringComparison.Ordinal) && why.Contains(" expired on ", StringComparison.Ordinal));
 

@@ -14,7 +14,7 @@ internal sealed class Compression : DelegatingHandler
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         // Requests that a user sends with the Curl target pass through unchanged.
-        if (!request.Options.TryGetValue(CommandWay.Call, out var call)) return await base.SendAsync(request, cancellationToken);
+        if (!request.Options.TryGetValue(RunCommandState.Call, out var call)) return await base.SendAsync(request, cancellationToken);
 
         if (request.Headers.AcceptEncoding.Count == 0) request.Headers.AcceptEncoding.Add(new(Gzip));
         if (call is { Body: { Length: > LeastCompressed } body, Secret: null }) request.Content = Compressed(body, call.ContentType);

@@ -66,21 +66,21 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
 
         using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
         var url = $"{settings.LocalEndpoint}/_quorum/publish?address={Uri.EscapeDataString(address.Authority)}";
-        using var answer = await http.PostAsync(url, null, cancellation);
-        var said = await answer.Content.ReadFromJsonAsync<JsonObject>(cancellation);
-        if (!answer.IsSuccessStatusCode)
+        using var response = await http.PostAsync(url, null, cancellation);
+        var body = await response.Content.ReadFromJsonAsync<JsonObject>(cancellation);
+        if (!response.IsSuccessStatusCode)
             throw new StageException(
-                $"The embedded AWS cannot open a port for {address}: {said?["message"]}",
+                $"The embedded AWS cannot open a port for {address}: {body?["message"]}",
                 $"{Advice.To("LocalDown")}, then {Advice.To("LocalUp")}");
 
-        return new Uri($"{address.Scheme}://{said?["address"]}");
+        return new Uri($"{address.Scheme}://{body?["address"]}");
     }
 
     /// <summary>Returns the URL on this machine of the application load balancer that forwards to a target group.</summary>
     public static async Task<string> FrontOfAsync(QuorumSettings settings, string targetGroup, CancellationToken cancellation)
     {
         using var http = new LocalAccessKey(settings.LocalKeyFile).Client();
-        var said = await http.GetFromJsonAsync<JsonObject>($"{settings.LocalEndpoint}/_quorum/fronts/{targetGroup}", cancellation);
-        return $"{said?["url"]}";
+        var body = await http.GetFromJsonAsync<JsonObject>($"{settings.LocalEndpoint}/_quorum/fronts/{targetGroup}", cancellation);
+        return $"{body?["url"]}";
     }
 }

@@ -9,15 +9,15 @@ internal sealed class ForwardedPort : IDisposable
 {
     private readonly TcpListener _listener;
     private readonly Func<CancellationToken, ValueTask<Stream>> _connect;
-    private readonly Action<string> _say;
+    private readonly Action<string> _report;
 
-    /// <param name="say">Called with the reason when a connection fails, because the client only sees the connection close.</param>
+    /// <param name="report">Called with the reason when a connection fails, because the client only sees the connection close.</param>
     /// <exception cref="Foundation.StageException">The port is taken.</exception>
-    public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> say)
+    public ForwardedPort(int port, Func<CancellationToken, ValueTask<Stream>> connect, Action<string> report)
     {
         _listener = new(IPAddress.Loopback, port);
         _connect = connect;
-        _say = say;
+        _report = report;
 
         try
         {
@@ -64,7 +64,7 @@ internal sealed class ForwardedPort : IDisposable
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
             // A reset is a usual way to close a connection.
-            if (e.InnerException is not SocketException) _say($"A connection failed: {e.Message}");
+            if (e.InnerException is not SocketException) _report($"A connection failed: {e.Message}");
         }
     }
 }

@@ -5,7 +5,7 @@ namespace Quorum.Clients.Access;
 /// <summary>Batches concurrent requests into one SSM command.</summary>
 /// <param name="send">Sends a batch and returns one response for each request, in the same order.</param>
 internal sealed class RequestQueue(
-    Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionAnswer>>> send,
+    Func<IReadOnlyList<BastionRequest>, CancellationToken, Task<IReadOnlyList<BastionResponse>>> send,
     int concurrency,
     IClock clock)
 {
@@ -20,7 +20,7 @@ internal sealed class RequestQueue(
 
     private const int MostPauses = 10;
 
-    private readonly SemaphoreSlim _places = new(concurrency);
+    private readonly SemaphoreSlim _commandLimit = new(concurrency);
     private readonly List<Waiting> _waiting = [];
     private bool _isGathering;
 
@@ -28,7 +28,7 @@ internal sealed class RequestQueue(
     public bool SendsSingly { get; set; }
 
     /// <summary>Queues a request and returns its response. A request that is cancelled while it is queued is never sent.</summary>
-    public async Task<BastionAnswer> AskAsync(BastionRequest request, CancellationToken cancellation)
+    public async Task<BastionResponse> EnqueueAsync(BastionRequest request, CancellationToken cancellation)
     {
         var waiting = new Waiting(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
         await using var cancelled = cancellation.Register(() => waiting.Answer.TrySetCanceled(cancellation));
@@ -49,7 +49,7 @@ internal sealed class RequestQueue(
 
         while (true)
         {
-            await _places.WaitAsync();
+            await _commandLimit.WaitAsync();
             var (batch, isLast) = Take();
             _ = SendAsync(batch);
             if (isLast) return;
@@ -105,7 +105,7 @@ internal sealed class RequestQueue(
 
         await nobodyWaits.CancelAsync();
         await sending;
-        _places.Release();
+        _commandLimit.Release();
     }
 
     private async Task AnswerAsync(List<Waiting> batch, CancellationToken nobodyWaits)
@@ -121,5 +121,5 @@ internal sealed class RequestQueue(
         }
     }
 
-    private sealed record Waiting(BastionRequest Request, TaskCompletionSource<BastionAnswer> Answer);
+    private sealed record Waiting(BastionRequest Request, TaskCompletionSource<BastionResponse> Answer);
 }

@@ -38,12 +38,12 @@ internal sealed class RunCommand(
         var (instanceId, commandId) = await StartAsync(call, comment, cancellation);
         var (sent, isThrottled) = (clock.Now, false);
         await clock.Delay(_pace.First, cancellation);
-        await foreach (var _ in new Wait($"a command on {instanceId}", timeout, _pace.Next, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait($"a command on {instanceId}", timeout, _pace.Next, clock).PollsAsync(cancellation))
         {
             try
             {
                 isThrottled = false;
-                if (await LookAsync(instanceId, commandId, sent, cancellation) is not { } output) continue;
+                if (await PollAsync(instanceId, commandId, sent, cancellation) is not { } output) continue;
                 _pace.Took(clock.Now - sent);
                 return output;
             }
@@ -69,11 +69,11 @@ internal sealed class RunCommand(
                 var instanceId = await instance(cancellation);
                 return (instanceId, await SendAsync(instanceId, call, comment, cancellation));
             }
-            catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException said)
+            catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException awsError)
             {
-                if (!AwsFailures.IsTransient(said))
-                    throw Refused(e == said ? $"the command ({call.Document})" : "the lookup of the bastion's instance", said);
-                if (!IsThrottling(said)) throw NotSent(e.Message);
+                if (!AwsFailures.IsTransient(awsError))
+                    throw Refused(e == awsError ? $"the command ({call.Document})" : "the lookup of the bastion's instance", awsError);
+                if (!IsThrottling(awsError)) throw NotSent(e.Message);
                 if (tries == ThrottledTries)
                     throw new HttpRequestException(
                         HttpRequestError.ConnectionError, Throttled("the command"), null, HttpStatusCode.TooManyRequests);
@@ -145,7 +145,7 @@ internal sealed class RunCommand(
     private static readonly TimeSpan NotDelivered = TimeSpan.FromSeconds(LeastDeliverySeconds + 5);
 
     /// <returns>The command's output, or null while the command is still running.</returns>
-    private async Task<CommandOutput?> LookAsync(
+    private async Task<CommandOutput?> PollAsync(
         string instanceId, string commandId, DateTimeOffset sent, CancellationToken cancellation)
     {
         try

@@ -102,7 +102,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// <summary>
     /// Returns troubleshooting hints for a plugin that did not open its port. The plugin itself rarely reports the cause.
     /// </summary>
-    internal async Task<string> NeedsAsync(CancellationToken cancellation)
+    internal async Task<string> RequirementsAsync(CancellationToken cancellation)
     {
         var needs = $"the plugin needs the permission ssmmessages:OpenDataChannel and a WebSocket to ssmmessages.{Region}.amazonaws.com, "
             + "which a proxy may block";
@@ -123,9 +123,9 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
         var start = new ProcessStartInfo(File, ["--version"]) { RedirectStandardOutput = true, RedirectStandardError = true };
         using var process = Process.Start(start)!;
         var errors = process.StandardError.ReadToEndAsync(cancellation);
-        var said = await process.StandardOutput.ReadToEndAsync(cancellation);
+        var output = await process.StandardOutput.ReadToEndAsync(cancellation);
         await errors;
         await process.WaitForExitAsync(cancellation);
-        return Version.TryParse(said.Trim(), out var version) ? version : null;
+        return Version.TryParse(output.Trim(), out var version) ? version : null;
     }
 }

@@ -47,7 +47,7 @@ internal sealed partial class SessionTunnel
     /// True if the last connection received no data, so the tunnel may be broken. The node may be down, the bastion may be gone, or the
     /// host may have a new IP address, which the SSM agent resolves only once per session.
     /// </summary>
-    public bool IsDoubted { get; private set; }
+    public bool MayBeBroken { get; private set; }
 
     /// <returns>Null when the plugin no longer listens.</returns>
     public async Task<Stream?> ConnectAsync(CancellationToken cancellation)
@@ -99,9 +99,9 @@ internal sealed partial class SessionTunnel
                 _port.TrySetResult(int.Parse(open.Groups[1].Value, CultureInfo.InvariantCulture));
         }
         await _plugin.WaitForExitAsync();
-        var said = (await errors).Trim() is { Length: > 0 } error ? error : last;
+        var output = (await errors).Trim() is { Length: > 0 } error ? error : last;
         _port.TrySetException(new NoTunnelException(
-            $"{SessionPlugin.Name} exited with code {_plugin.ExitCode} before its port was open: {Redaction.Shared.Apply(said)}"));
+            $"{SessionPlugin.Name} exited with code {_plugin.ExitCode} before its port was open: {Redaction.Shared.Apply(output)}"));
     }
 
     [GeneratedRegex("^Port ([0-9]{1,5}) opened")]
@@ -120,7 +120,7 @@ internal sealed partial class SessionTunnel
             var read = await base.ReadAsync(buffer, cancellationToken);
             if (_answered || buffer.IsEmpty) return read;
             if (read == 0) throw new IOException("Connection refused, or the bastion has no route to the host or cannot resolve its name");
-            (_answered, tunnel.IsDoubted) = (true, false);
+            (_answered, tunnel.MayBeBroken) = (true, false);
             return read;
         }
 
@@ -128,7 +128,7 @@ internal sealed partial class SessionTunnel
         {
             base.Dispose(disposing);
             if (!disposing || Interlocked.Exchange(ref _closed, true)) return;
-            if (!_answered) tunnel.IsDoubted = true;
+            if (!_answered) tunnel.MayBeBroken = true;
             tunnel.Leave();
         }
     }

@@ -22,7 +22,7 @@ internal sealed class SessionTunnels(
     /// <summary>
     /// A tunnel that may be broken is kept until it is this old, so that retries against a stopped node do not each open a new session.
     /// </summary>
-    internal static readonly TimeSpan DoubtedIsKept = TimeSpan.FromSeconds(10);
+    internal static readonly TimeSpan SuspectTunnelLifetime = TimeSpan.FromSeconds(10);
 
     /// <summary>AWS lets an account start this many sessions in a second.</summary>
     private const int StartsPerSecond = 3;
@@ -39,7 +39,7 @@ internal sealed class SessionTunnels(
     /// A separate bastion lookup for tunnels. A tunnel can fail because of a proxy or a missing permission, and such a failure must not
     /// make RunCommand avoid a healthy bastion.
     /// </summary>
-    private readonly BastionLookup _ways = bastion.Separate();
+    private readonly BastionLookup _lookup = bastion.Separate();
 
     private readonly Dictionary<string, (Task<SessionTunnel> Tunnel, DateTimeOffset Since)> _hosts = [];
     private readonly List<SessionTunnel> _started = [];
@@ -54,15 +54,15 @@ internal sealed class SessionTunnels(
     public TunnelOutages Outages { get; } = new(clock);
 
     /// <summary>True once a tunnel has been opened successfully.</summary>
-    public bool Work { get; private set; }
+    public bool AreAvailable { get; private set; }
 
     /// <summary>Lists the process ids of the plugins that are running.</summary>
     internal IReadOnlyList<int> ProcessIds =>
         [.. Started().Where(tunnel => !tunnel.HasExited).Select(tunnel => tunnel.ProcessId)];
 
     /// <summary>Tests whether tunnels work by opening the first one. If no instance is reachable, the next call tests again.</summary>
-    /// <param name="tell">Called once with the reason if tunnels do not work.</param>
-    public async Task ChooseAsync(string host, Action<string> tell, CancellationToken cancellation)
+    /// <param name="report">Called once with the reason if tunnels do not work.</param>
+    public async Task ChooseAsync(string host, Action<string> report, CancellationToken cancellation)
     {
         await _choosing.WaitAsync(cancellation);
         try
@@ -70,14 +70,14 @@ internal sealed class SessionTunnels(
             if (_isChosen) return;
 
             await RequireAsync(host, cancellation);
-            Work = true;
+            AreAvailable = true;
             _isChosen = true;
         }
         catch (NoTunnelException why)
         {
             _isChosen = true;
             _whyNone = why.Message.ReplaceLineEndings(" ");
-            tell($"No tunnel could be opened, so requests use SSM RunCommand, which is slower: {_whyNone}");
+            report($"No tunnel could be opened, so requests use SSM RunCommand, which is slower: {_whyNone}");
         }
         catch (HttpRequestException)
         {
@@ -185,7 +185,7 @@ internal sealed class SessionTunnels(
     {
         if (tunnel.HasExited) return false;
 
-        return !tunnel.IsDoubted || clock.Now - since < DoubtedIsKept;
+        return !tunnel.MayBeBroken || clock.Now - since < SuspectTunnelLifetime;
     }
 
     private async Task<SessionTunnel> OpenAsync(string host)
@@ -193,8 +193,8 @@ internal sealed class SessionTunnels(
         for (var tried = 1; ; tried++)
         {
             var instance = TunnelDocument.IsBalancer(host)
-                ? await _ways.FindBastionAsync(_end.Token)
-                : await _ways.FindAsync(_end.Token);
+                ? await _lookup.FindBastionAsync(_end.Token)
+                : await _lookup.FindAsync(_end.Token);
             try
             {
                 var tunnel = await OpenAsync(instance, host);
@@ -203,11 +203,11 @@ internal sealed class SessionTunnels(
             }
             catch (TargetNotConnectedException) when (tried < InstancesTried)
             {
-                _ways.IsSilent(instance);
+                _lookup.IsSilent(instance);
             }
             catch (TimeoutException)
             {
-                _ways.IsSilent(instance);
+                _lookup.IsSilent(instance);
                 var limit = Durations.Text(OpensWithin);
                 throw await NotOpenedAsync($"the session with {instance} did not open within {limit}");
             }
@@ -224,7 +224,7 @@ internal sealed class SessionTunnels(
 
     private async Task<NoTunnelException> NotOpenedAsync(string what)
     {
-        var needs = await plugin!.NeedsAsync(_end.Token);
+        var needs = await plugin!.RequirementsAsync(_end.Token);
         return new($"{what}; {needs}");
     }
 

@@ -33,7 +33,7 @@ public sealed record SsmAccessOptions(string? User, string? PasswordParameter, s
     public int MaxAnswerBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>Prints a notice for the user who sends the request.</summary>
-    internal Action<string>? Tell { get; init; }
+    internal Action<string>? Notify { get; init; }
 }
 
 /// <summary>
@@ -49,7 +49,7 @@ public sealed class SsmAccess : HttpMessageHandler
     private readonly SsmAccessOptions _options;
     private readonly RunCommand _run;
     private readonly RequestQueue _queue;
-    private bool _hasTold;
+    private bool _hasNotified;
 
     /// <param name="bastion">Called before each command. Returns an instance that can reach the cluster and has the SSM agent, Python and
     /// the AWS CLI.</param>
@@ -69,19 +69,20 @@ public sealed class SsmAccess : HttpMessageHandler
         if (request.Headers.Authorization is not null)
             throw new InvalidOperationException(
                 "A request through SSM must not contain credentials; the bastion reads them from their SSM parameter.");
-        var asked = await BastionRequest.OfAsync(request, cancellationToken);
-        if (asked.MakesAnApiKey) return BastionAnswer.KeyRefused.ToResponse(request);
-        if (asked.Call is null && !Interlocked.Exchange(ref _hasTold, true))
-            _options.Tell?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
+        var bastionRequest = await BastionRequest.OfAsync(request, cancellationToken);
+        if (bastionRequest.MakesAnApiKey) return BastionResponse.KeyRefused.ToResponse(request);
+        if (bastionRequest.Call is null && !Interlocked.Exchange(ref _hasNotified, true))
+            _options.Notify?.Invoke("Systems Manager keeps your requests and responses, including documents, in its history for 30 days.");
         while (true)
         {
-            var answer = await RepeatAsync(asked.IsRead, () => _queue.AskAsync(asked, cancellationToken), cancellationToken);
+            var answer =
+                await RepeatAsync(bastionRequest.IsRead, () => _queue.EnqueueAsync(bastionRequest, cancellationToken), cancellationToken);
             if (!answer.IsLate) return answer.ToResponse(request);
-            asked = asked with { WasLate = true };
+            bastionRequest = bastionRequest with { WasLate = true };
         }
     }
 
-    private async Task<IReadOnlyList<BastionAnswer>> SendAsync(IReadOnlyList<BastionRequest> requests, CancellationToken cancellation)
+    private async Task<IReadOnlyList<BastionResponse>> SendAsync(IReadOnlyList<BastionRequest> requests, CancellationToken cancellation)
     {
         if (_queue.SendsSingly && requests is [var only])
         {
@@ -96,15 +97,15 @@ public sealed class SsmAccess : HttpMessageHandler
         {
             // The SSM document is from an earlier release and rejects batches. Nothing was sent, so retry each request separately.
             _queue.SendsSingly = true;
-            return [.. requests.Select(_ => new BastionAnswer(0, Failure: "late"))];
+            return [.. requests.Select(_ => new BastionResponse(0, Failure: "late"))];
         }
     }
 
-    private static List<BastionAnswer> Split(byte[] all, int count)
+    private static List<BastionResponse> Split(byte[] all, int count)
     {
         var at = Array.IndexOf(all, (byte)'\n') + 1;
-        var answers = new List<BastionAnswer>();
-        foreach (var answer in JsonSerializer.Deserialize<List<BastionAnswer>>(all.AsSpan(0, at), JsonSerializerOptions.Web)!)
+        var answers = new List<BastionResponse>();
+        foreach (var answer in JsonSerializer.Deserialize<List<BastionResponse>>(all.AsSpan(0, at), JsonSerializerOptions.Web)!)
         {
             answers.Add(answer with { Body = all.AsMemory(at, answer.Length) });
             at += answer.Length;

@@ -26,7 +26,7 @@ public sealed partial class AwsClients : IDisposable
     /// <summary>Route 53 has one global endpoint.</summary>
     private const string Route53 = "route53", Route53Region = "us-east-1";
 
-    private readonly List<IDisposable> _made = [];
+    private readonly List<IDisposable> _created = [];
     private readonly Lock _lock = new();
     private readonly UserCredentials _user = new();
     private readonly AwsPace _pace = new();
@@ -49,50 +49,52 @@ public sealed partial class AwsClients : IDisposable
     internal ChangeWatch Changes { get; } = new();
 
     /// <summary>The cache of what this run has read through these clients.</summary>
-    internal Facts Facts { get; } = new(() => Wire.Clock.Now, MayPass);
+    internal Facts Facts { get; } = new(() => Wire.Clock.Now, MayBeTransient);
 
     /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
     internal CallPermit? Permit { get; set; }
 
     public IAmazonECS Ecs => Once(ref _ecs, () => new EcsClient(Fenced(new AmazonECSConfig()), this));
 
-    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(At(new AmazonECRConfig()), this, Facts));
+    public IAmazonECR Ecr => Once(ref _ecr, () => new EcrClient(Configure(new AmazonECRConfig()), this, Facts));
 
     public IAmazonEC2 Ec2 => Once(ref _ec2, () => new Ec2Client(Fenced(new AmazonEC2Config()), this));
 
     public IAmazonSimpleSystemsManagement Ssm =>
-        Once(ref _ssm, () => new SsmClient(At(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
+        Once(ref _ssm, () => new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig()), this, NewTags(), Facts));
 
     public IAmazonSecurityTokenService Sts =>
-        Once(ref _sts, () => new StsClient(At(new AmazonSecurityTokenServiceConfig()), this));
+        Once(ref _sts, () => new StsClient(Configure(new AmazonSecurityTokenServiceConfig()), this));
 
-    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(At(new AmazonCloudWatchLogsConfig()), _pace));
+    public IAmazonCloudWatchLogs Logs => Once(ref _logs, () => new LogsClient(Configure(new AmazonCloudWatchLogsConfig()), _pace));
 
-    internal IAmazonS3 S3() => Once(ref _s3, () => new S3Client(At(new AmazonS3Config { ForcePathStyle = IsPlayed }), _pace));
+    internal IAmazonS3 S3() =>
+        Once(ref _s3, () => new S3Client(Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint }), _pace));
 
     /// <summary>
     /// Creates an S3 client for a region, because S3 serves a bucket only in its own region. The caller disposes of the client.
     /// </summary>
     internal IAmazonS3 S3In(string region)
     {
-        var config = At(new AmazonS3Config { ForcePathStyle = IsPlayed });
+        var config = Configure(new AmazonS3Config { ForcePathStyle = UsesCustomEndpoint });
         config.AuthenticationRegion = region;
         if (_settings.Cloud == CloudKind.Aws) config.RegionEndpoint = RegionEndpoint.GetBySystemName(region);
         return new S3Client(config, _pace);
     }
 
-    internal IAmazonKeyManagementService Kms() => Once(ref _kms, () => new KmsClient(At(new AmazonKeyManagementServiceConfig()), _pace));
+    internal IAmazonKeyManagementService Kms() =>
+        Once(ref _kms, () => new KmsClient(Configure(new AmazonKeyManagementServiceConfig()), _pace));
 
     /// <summary>
     /// True for the embedded AWS or a custom endpoint. These have no host name per bucket, so they need path-style S3 URLs.
     /// </summary>
-    private bool IsPlayed => _settings.Cloud == CloudKind.Local || _settings.AwsEndpoint is not null;
+    private bool UsesCustomEndpoint => _settings.Cloud == CloudKind.Local || _settings.AwsEndpoint is not null;
 
     /// <summary>Creates clients with the permissions of an assumed role. The caller disposes of them.</summary>
     public RoleClients As(AWSCredentials role) => new(
-        new EcrClient(At(new AmazonECRConfig(), role), this, facts: null),
-        new SsmClient(At(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), facts: null),
-        new LogsClient(At(new AmazonCloudWatchLogsConfig(), role), _pace));
+        new EcrClient(Configure(new AmazonECRConfig(), role), this, facts: null),
+        new SsmClient(Configure(new AmazonSimpleSystemsManagementConfig(), role), this, NewTags(), facts: null),
+        new LogsClient(Configure(new AmazonCloudWatchLogsConfig(), role), _pace));
 
     /// <summary>
     /// Creates an HTTP client that signs requests to an AWS service whose SDK package may be missing from a NuGet feed. The caller disposes
@@ -139,7 +141,7 @@ public sealed partial class AwsClients : IDisposable
     /// Sets a client's endpoint and credentials. Requests are signed for the configured region, even if the host in <c>AWS_ENDPOINT_URL</c>
     /// contains no region.
     /// </summary>
-    private T At<T>(T config, AWSCredentials? role = null) where T : ClientConfig
+    private T Configure<T>(T config, AWSCredentials? role = null) where T : ClientConfig
     {
         config.AuthenticationRegion = _settings.Region;
         if (_settings.Cloud == CloudKind.Local)
@@ -153,10 +155,11 @@ public sealed partial class AwsClients : IDisposable
     private T Fenced<T>(T config) where T : ClientConfig
     {
         config.HttpClientFactory = new LockFence.Http();
-        return At(config);
+        return Configure(config);
     }
 
-    private static bool MayPass(Exception failure) => failure is not AmazonServiceException answer || AwsFailures.IsTransient(answer);
+    private static bool MayBeTransient(Exception failure) =>
+        failure is not AmazonServiceException answer || AwsFailures.IsTransient(answer);
 
     private TeamTags NewTags() => new(_settings.Infra.Tags);
 
@@ -166,8 +169,8 @@ public sealed partial class AwsClients : IDisposable
     {
         lock (_lock)
         {
-            foreach (var client in _made) client.Dispose();
-            _made.Clear();
+            foreach (var client in _created) client.Dispose();
+            _created.Clear();
         }
     }
 
@@ -177,7 +180,7 @@ public sealed partial class AwsClients : IDisposable
         {
             if (field is not null) return field;
             field = make();
-            _made.Add(field);
+            _created.Add(field);
             return field;
         }
     }

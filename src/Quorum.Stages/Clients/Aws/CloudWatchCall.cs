@@ -12,22 +12,22 @@ internal static class CloudWatchCall
 
     /// <summary>Sends one request. It throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<JsonNode> SendAsync(
-        QuorumSettings settings, string operation, JsonObject asked, CancellationToken cancellation)
+        QuorumSettings settings, string operation, JsonObject request, CancellationToken cancellation)
     {
         using var aws = new AwsClients(settings);
-        return await SendAsync(aws, operation, asked, cancellation);
+        return await SendAsync(aws, operation, request, cancellation);
     }
 
     /// <summary>Sends one request with the credentials of these clients.</summary>
     public static Task<JsonNode> SendAsync(
-        AwsClients aws, string operation, JsonObject asked, CancellationToken cancellation) =>
+        AwsClients aws, string operation, JsonObject request, CancellationToken cancellation) =>
         AwsFailures.Classify(
-            $"cloudwatch:{operation}", () => PostAsync(aws, operation, asked, cancellation), cancellation);
+            $"cloudwatch:{operation}", () => PostAsync(aws, operation, request, cancellation), cancellation);
 
     private static async Task<JsonNode> PostAsync(
-        AwsClients aws, string operation, JsonObject asked, CancellationToken cancellation)
+        AwsClients aws, string operation, JsonObject request, CancellationToken cancellation)
     {
         using var http = aws.Signed(Service);
-        return await JsonCall.PostAsync(http, new("CloudWatch", Target, "1.0"), operation, asked, cancellation);
+        return await JsonCall.PostAsync(http, new("CloudWatch", Target, "1.0"), operation, request, cancellation);
     }
 }

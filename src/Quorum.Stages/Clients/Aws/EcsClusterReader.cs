@@ -147,7 +147,8 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         IEnumerable<string> names, int atOnce, Func<List<string>, Task<T>> read, Func<T, List<TItem>?> content,
         CancellationToken cancellation)
     {
-        var answers = await SideBySide.ReadAsync(names.Chunk(atOnce), some => AskAsync(() => read([.. some]), cancellation), cancellation);
+        var answers =
+            await ConcurrentReads.ReadAsync(names.Chunk(atOnce), some => AskAsync(() => read([.. some]), cancellation), cancellation);
         return [.. answers.SelectMany(answer => content(answer) ?? [])];
     }
 }

@@ -14,13 +14,13 @@ internal static class FiringAlarms
     /// <returns>The first line of each firing alarm's description, which refers to the relevant page of the manual.</returns>
     public static async Task<IReadOnlyList<string>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
-        var asked = new JsonObject { ["AlarmNamePrefix"] = $"{settings.ClusterName}/", ["StateValue"] = "ALARM", ["MaxRecords"] = Most };
-        var answer = await CloudWatchCall.SendAsync(settings, "DescribeAlarms", asked, cancellation);
-        return [.. answer["MetricAlarms"]!.AsArray().Select(alarm => Say(alarm!)).Distinct().Order(StringComparer.Ordinal)];
+        var request = new JsonObject { ["AlarmNamePrefix"] = $"{settings.ClusterName}/", ["StateValue"] = "ALARM", ["MaxRecords"] = Most };
+        var response = await CloudWatchCall.SendAsync(settings, "DescribeAlarms", request, cancellation);
+        return [.. response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!)).Distinct().Order(StringComparer.Ordinal)];
     }
 
     // A source that stops sending metrics raises all of its alarms. Report the missing data instead of each alarm's description.
-    private static string Say(JsonNode alarm) =>
+    private static string Describe(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
             ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent (it sends no metrics): {Advice.Docs("alarms")}"
             : $"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrSilent, "", StringComparison.Ordinal);

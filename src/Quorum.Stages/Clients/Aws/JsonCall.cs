@@ -11,31 +11,31 @@ internal sealed record JsonService(string Name, string Target, string Protocol);
 internal static class JsonCall
 {
     public static async Task<JsonNode> PostAsync(
-        HttpClient http, JsonService service, string operation, JsonObject asked, CancellationToken cancellation)
+        HttpClient http, JsonService service, string operation, JsonObject body, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "")
         {
-            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue($"application/x-amz-json-{service.Protocol}")),
+            Content = new StringContent(body.ToJsonString(), new MediaTypeHeaderValue($"application/x-amz-json-{service.Protocol}")),
         };
         request.Headers.Add("X-Amz-Target", $"{service.Target}.{operation}");
 
-        using var answer = await http.SendAsync(request, cancellation);
-        var text = await answer.Content.ReadAsStringAsync(cancellation);
+        using var response = await http.SendAsync(request, cancellation);
+        var text = await response.Content.ReadAsStringAsync(cancellation);
 
         // An operation without a result has no body.
-        if (answer.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
+        if (response.IsSuccessStatusCode && operation == "SetAlarmState") return new JsonObject();
 
         // The response may not come from AWS. A proxy, for example, returns its own error page.
         if (!text.StartsWith('{'))
-            throw new AmazonClientException($"received HTTP {(int)answer.StatusCode}, but the response is not from {service.Name}");
+            throw new AmazonClientException($"received HTTP {(int)response.StatusCode}, but the response is not from {service.Name}");
 
         var json = JsonNode.Parse(text)!;
-        if (answer.IsSuccessStatusCode) return json;
+        if (response.IsSuccessStatusCode) return json;
 
         throw new AmazonServiceException($"{json["message"] ?? json["Message"]}")
         {
             ErrorCode = $"{json["__type"]}".Split('#')[^1],
-            StatusCode = answer.StatusCode,
+            StatusCode = response.StatusCode,
         };
     }
 }

@@ -72,6 +72,6 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         select $"{string.Join(", ", same)} {verb} no instance: {same.Key}";
 
     /// <param name="then">The final step of the advice, to be taken once nothing blocks the instances from launching.</param>
-    public static string WayOutOf(IEnumerable<MissingInstance> all, string then) =>
+    public static string NextStepsOf(IEnumerable<MissingInstance> all, string then) =>
         string.Join('\n', all.Select(missing => missing.WayOut).OfType<string>().Distinct().Append(then));
 }

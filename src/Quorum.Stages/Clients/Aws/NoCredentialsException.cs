@@ -37,10 +37,10 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         var reasons = ReasonsOf(cause)
             .Where(reason => !MeansNotConfigured(reason))
             .Select(reason => reason.ReplaceLineEndings(" ").Trim().TrimEnd('.'));
-        var said = string.Join("; ", reasons);
+        var details = string.Join("; ", reasons);
 
-        return said.Length > 0
-            ? $"{Words} that can be used. The AWS SDK says: {said}"
+        return details.Length > 0
+            ? $"{Words} that can be used. The AWS SDK says: {details}"
             : $"{Words}: none were found in the environment, a profile, a web identity or the instance metadata";
     }
 

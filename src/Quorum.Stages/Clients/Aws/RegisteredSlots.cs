@@ -11,12 +11,12 @@ namespace Quorum.Clients.Aws;
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {
     private readonly ConcurrentDictionary<string, bool> _seen = new(StringComparer.Ordinal);
-    private bool _mayNotAsk;
+    private bool _lacksPermission;
 
     /// <returns>The slots that have registered with ECS, in the given order, or all slots if ECS cannot be read.</returns>
     public async Task<IReadOnlyList<string>> AmongAsync(IReadOnlyList<string> slots, CancellationToken cancellation)
     {
-        if (_mayNotAsk || slots.All(_seen.ContainsKey)) return slots;
+        if (_lacksPermission || slots.All(_seen.ContainsKey)) return slots;
 
         return await AwsFailures.OrElse(Unread, async () =>
         {
@@ -30,7 +30,7 @@ internal sealed class RegisteredSlots(EcsClusterReader cluster)
         // A role that is only used to connect to the cluster does not need ECS permissions.
         IReadOnlyList<string> Unread(Exception failure)
         {
-            _mayNotAsk = failure is RefusedPortException;
+            _lacksPermission = failure is RefusedPortException;
             return slots;
         }
     }

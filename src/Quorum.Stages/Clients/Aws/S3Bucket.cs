@@ -54,9 +54,9 @@ internal sealed class S3Bucket(IAmazonS3 s3, string name, string owner)
 
     private Task<T?> SendAsync<T>(Func<Task<T>> call, CancellationToken cancellation) where T : class
     {
-        return AwsFailures.Classify($"s3://{name}", AskAsync, cancellation);
+        return AwsFailures.Classify($"s3://{name}", CallAsync, cancellation);
 
-        async Task<T?> AskAsync()
+        async Task<T?> CallAsync()
         {
             try
             {

@@ -11,7 +11,7 @@ internal sealed record ScheduledEvent(string InstanceId, string? Slot, string Co
 /// <summary>Reads the EC2 scheduled events of the slots' instances and of the bastion.</summary>
 internal static class ScheduledEvents
 {
-    private const int MostIdsInACall = 100;
+    private const int MaxIdsPerCall = 100;
 
     /// <summary>Returns each instance's next event. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static async Task<IReadOnlyList<ScheduledEvent>> ReadAsync(
@@ -22,18 +22,18 @@ internal static class ScheduledEvents
             "ec2:DescribeInstances",
             () => ec2.TaggedAsync(cluster, TaggedInstances.ClusterTag, [], ["running"], cancellation),
             cancellation);
-        var slotOf = running.Where(IsOurs).ToDictionary(instance => instance.InstanceId, SlotOf);
+        var slotOf = running.Where(IsSlotOrBastion).ToDictionary(instance => instance.InstanceId, SlotOf);
 
         var events = new List<ScheduledEvent>();
-        foreach (var ids in slotOf.Keys.Chunk(MostIdsInACall))
+        foreach (var ids in slotOf.Keys.Chunk(MaxIdsPerCall))
         {
-            var answer = await AwsFailures.Classify(
+            var response = await AwsFailures.Classify(
                 "ec2:DescribeInstanceStatus",
                 () => ec2.DescribeInstanceStatusAsync(new DescribeInstanceStatusRequest { InstanceIds = [.. ids] }, cancellation),
                 cancellation);
-            foreach (var status in answer.InstanceStatuses ?? [])
+            foreach (var status in response.InstanceStatuses ?? [])
             {
-                var first = status.Events?.Where(IsStillToCome).MinBy(each => each.NotBefore);
+                var first = status.Events?.Where(IsUpcoming).MinBy(each => each.NotBefore);
                 if (first?.NotBefore is { } at)
                     events.Add(new(status.InstanceId, slotOf[status.InstanceId], first.Code.Value, at.ToUniversalTime()));
             }
@@ -45,13 +45,13 @@ internal static class ScheduledEvents
     private static string? SlotOf(Instance instance) => instance.Tags.Value(TaggedInstances.SlotTag);
 
     /// <summary>Checks for a slot tag or the bastion's tag, because a team's own instances may also have the cluster tag.</summary>
-    private static bool IsOurs(Instance instance) =>
+    private static bool IsSlotOrBastion(Instance instance) =>
         SlotOf(instance) is not null || instance.Tags.Value(TaggedInstances.RoleTag) == "bastion";
 
     /// <summary>
     /// Returns false for a completed or canceled event. EC2 lists such an event for up to a week, and marks it only by a prefix in its
     /// description.
     /// </summary>
-    private static bool IsStillToCome(InstanceStatusEvent listed) =>
+    private static bool IsUpcoming(InstanceStatusEvent listed) =>
         listed.Description?.Split(' ')[0] is not ("[Completed]" or "[Canceled]");
 }

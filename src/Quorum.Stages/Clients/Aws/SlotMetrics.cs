@@ -8,7 +8,7 @@ namespace Quorum.Clients.Aws;
 /// <summary>Reads the history of a metric that each slot reports.</summary>
 internal static class SlotMetrics
 {
-    public const string Right = "cloudwatch:GetMetricData";
+    public const string Permission = "cloudwatch:GetMetricData";
 
     private const int Hour = 3600;
 
@@ -24,16 +24,16 @@ internal static class SlotMetrics
     {
         var values = slots.ToDictionary(slot => slot, _ => Enumerable.Repeat(double.NaN, hours).ToArray());
         var byId = slots.Index().ToDictionary(slot => Id(slot.Index), slot => values[slot.Item]);
-        var asked = Request(settings.ClusterName, metric, slots, start, hours);
+        var request = Request(settings.ClusterName, metric, slots, start, hours);
 
         var hasMore = slots.Length > 0;
         while (hasMore)
         {
-            var page = await CloudWatchCall.SendAsync(settings, "GetMetricData", asked, cancellation);
+            var page = await CloudWatchCall.SendAsync(settings, "GetMetricData", request, cancellation);
             foreach (var result in Items(page["MetricDataResults"])) CopyValues(result, start, byId);
 
             var nextToken = (string?)page["NextToken"];
-            asked["NextToken"] = nextToken;
+            request["NextToken"] = nextToken;
             hasMore = !string.IsNullOrEmpty(nextToken);
         }
 
@@ -54,7 +54,7 @@ internal static class SlotMetrics
     private static void CopyValues(JsonNode result, DateTimeOffset start, Dictionary<string, double[]> byId)
     {
         var status = $"{result["StatusCode"]}";
-        if (status is not ("Complete" or "PartialData")) throw new TransientPortException($"{Right}: {status}");
+        if (status is not ("Complete" or "PartialData")) throw new TransientPortException($"{Permission}: {status}");
 
         var id = $"{result["Id"]}";
         foreach (var (time, value) in Items(result["Timestamps"]).Zip(Items(result["Values"])))

@@ -11,9 +11,9 @@ internal static class SsmParameters
     {
         try
         {
-            var answer = await AwsFailures.Classify(
+            var response = await AwsFailures.Classify(
                 $"ssm:GetParameter {name}", () => ssm.GetParameterAsync(new() { Name = name }, cancellation), cancellation);
-            return answer.Parameter;
+            return response.Parameter;
         }
         catch (Exception e) when (e.InnerException is ParameterNotFoundException or ParameterVersionNotFoundException)
         {
@@ -29,9 +29,9 @@ internal static class SsmParameters
         try
         {
             var request = new PutParameterRequest { Name = name, Value = value, Type = ParameterType.String, Overwrite = overwrite };
-            var answer = await AwsFailures.Classify(
+            var response = await AwsFailures.Classify(
                 $"ssm:PutParameter {name}", () => ssm.PutParameterAsync(request, cancellation), cancellation);
-            return answer.Version;
+            return response.Version;
         }
         catch (Exception e) when (!overwrite && e.InnerException is ParameterAlreadyExistsException)
         {

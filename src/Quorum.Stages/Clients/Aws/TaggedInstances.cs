@@ -24,9 +24,9 @@ internal static class TaggedInstances
         var found = new List<Instance>();
         do
         {
-            var answer = await ec2.DescribeInstancesAsync(request, cancellation);
-            found.AddRange((answer.Reservations ?? []).SelectMany(reservation => reservation.Instances ?? []));
-            request.NextToken = answer.NextToken;
+            var response = await ec2.DescribeInstancesAsync(request, cancellation);
+            found.AddRange((response.Reservations ?? []).SelectMany(reservation => reservation.Instances ?? []));
+            request.NextToken = response.NextToken;
         }
         while (request.NextToken is { Length: > 0 });
         if (values.Count > 0) return found;
@@ -43,8 +43,8 @@ internal static class TaggedInstances
         {
             Filters = [new($"tag:{ClusterTag}", [cluster]), new("tag-key", [SlotTag])],
         };
-        var answer = await ec2.DescribeVolumesAsync(request, cancellation);
-        return (answer.Volumes ?? []).FindAll(volume => !CameWithItsInstance(volume));
+        var response = await ec2.DescribeVolumesAsync(request, cancellation);
+        return (response.Volumes ?? []).FindAll(volume => !CameWithItsInstance(volume));
     }
 
     /// <summary>Finds the slots' data volumes. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>

@@ -14,9 +14,9 @@ internal static class TopicSubscribers
 
     /// <summary>Lists all subscribers of the topic. Failures are translated by <see cref="AwsFailures.Classify"/>.</summary>
     public static Task<List<Subscriber>> ReadAsync(AwsClients aws, string topic, CancellationToken cancellation) =>
-        AwsFailures.Classify($"{Service}:{Operation}", () => AskAsync(aws, topic, cancellation), cancellation);
+        AwsFailures.Classify($"{Service}:{Operation}", () => QueryAsync(aws, topic, cancellation), cancellation);
 
-    private static async Task<List<Subscriber>> AskAsync(AwsClients aws, string topic, CancellationToken cancellation)
+    private static async Task<List<Subscriber>> QueryAsync(AwsClients aws, string topic, CancellationToken cancellation)
     {
         using var http = aws.Signed(Service);
         var fields = new Dictionary<string, string>

@@ -11,7 +11,7 @@ internal static class RecordName
     public const string KeystoreRemovals = "/roll/keystore-removals";
     public const string LastDrain = "/roll/last-drain";
     public const string Lock = "/roll/lock";
-    public const string Mend = "/roll/mend";
+    public const string Repair = "/roll/mend";
     public const string Restore = "/roll/restore";
     public const string Roll = "/roll/record";
     public const string Stack = "/roll/stack";

@@ -13,13 +13,13 @@ internal static class AcceptHeader
     /// treats the header as plain JSON.
     /// </remarks>
     /// <param name="path">Path and query.</param>
-    public static string For(string path) => AsksForOwnState(path) ? JsonOfVersion8 : Json;
+    public static string For(string path) => RequestsLocalState(path) ? JsonOfVersion8 : Json;
 
     /// <summary>Returns whether a request has the version 8 compatibility header.</summary>
-    public static bool AsksForVersion8(HttpRequestMessage request) =>
+    public static bool RequestsVersion8(HttpRequestMessage request) =>
         request.Headers.Accept.ToString() == JsonOfVersion8;
 
-    private static bool AsksForOwnState(string path) =>
+    private static bool RequestsLocalState(string path) =>
         path.StartsWith("/_cluster/state", StringComparison.Ordinal)
         && path.Contains("local=true", StringComparison.Ordinal);
 }

@@ -23,7 +23,7 @@ internal sealed class ElasticsearchTransport(
 
     internal MemberFinder Members => LazyInitializer.EnsureInitialized(ref field, () => new(this, clock));
 
-    internal CommandWay Way { get; private init; } = new();
+    internal RunCommandState Way { get; private init; } = new();
 
     internal IClock Clock => clock;
 
@@ -68,12 +68,12 @@ internal sealed class ElasticsearchTransport(
             yield break;
         }
         var tried = new HashSet<int>();
-        var survey = await Members.FindAsync(doubted: null, cancellation);
+        var survey = await Members.FindAsync(failedNode: null, cancellation);
         while (survey.Member is { } member)
         {
             if (!tried.Add(member.Node)) yield break;
             yield return Nodes[member.Node];
-            survey = await Members.FindAsync(doubted: member.Node, cancellation);
+            survey = await Members.FindAsync(failedNode: member.Node, cancellation);
         }
         if (survey.RefusesLogin) throw Members.Refusal(call, survey);
         // Here a node with a master is one of another cluster. One that was only slow may be a member, unlike one that has no state.
@@ -100,7 +100,7 @@ internal sealed class ElasticsearchTransport(
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         using var request = new HttpRequestMessage(call.Method, new Uri(node, call.Path));
         request.Headers.Accept.ParseAdd(AcceptHeader.For(call.Path));
-        request.Options.Set(CommandWay.Call, call);
+        request.Options.Set(RunCommandState.Call, call);
         if (call.Secret is { } secret) request.Options.Set(SecretInBody.Key, secret);
         if (call.Body is { } body) request.Content = new ByteArrayContent(body) { Headers = { ContentType = new(call.ContentType) } };
         try
@@ -109,7 +109,7 @@ internal sealed class ElasticsearchTransport(
             using var response = http is HttpClient client
                 ? await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, limit.Token)
                 : await http.SendAsync(request, limit.Token);
-            Way.IsUsed = response.Headers.Contains(CommandWay.Header);
+            Way.IsUsed = response.Headers.Contains(RunCommandState.Header);
             await response.Content.LoadIntoBufferAsync(Math.Min(call.MostBytes, options.MaxAnswerBytes), limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             var answer = new ElasticsearchAnswer(call.Name, node, response.StatusCode, bytes)
@@ -118,7 +118,7 @@ internal sealed class ElasticsearchTransport(
             };
             if ((int)response.StatusCode >= 400 && !call.Accepts.Contains(response.StatusCode)) throw answer.Error();
 
-            var missing = PartialAnswer.WhatIsMissing(bytes, call.ReadsItself);
+            var missing = PartialResponse.WhatIsMissing(bytes, call.ReadsItself);
             if (missing is not null)
                 throw new ElasticsearchException(call.Name, node, response.StatusCode, ElasticsearchException.TypePartial, missing);
             return answer;
@@ -170,7 +170,7 @@ internal sealed record ElasticsearchCall(HttpMethod Method, string Path, bool Ma
     /// <summary>Statuses from 400 on that are a valid answer to this call.</summary>
     internal IReadOnlyList<HttpStatusCode> Accepts { get; init; } = [];
 
-    /// <summary>Fields of a <see cref="PartialAnswer"/> that the caller judges by itself. Any other makes the call fail.</summary>
+    /// <summary>Fields of a <see cref="PartialResponse"/> that the caller judges by itself. Any other makes the call fail.</summary>
     internal IReadOnlyList<string> ReadsItself { get; init; } = [];
 
     /// <summary>How long Elasticsearch itself was asked to wait before it answers.</summary>

@@ -23,7 +23,7 @@ internal sealed record IndexDefinition(JsonObject Mappings, JsonObject Settings)
 /// </summary>
 /// <param name="Settings">Index settings that override the settings in the snapshot.</param>
 /// <param name="Ignored">The names of settings that are not restored. They may contain <c>*</c>.</param>
-internal sealed record IndexOrder(string Name, string As, JsonObject Settings, IReadOnlyList<string> Ignored)
+internal sealed record IndexRestoreRequest(string Name, string As, JsonObject Settings, IReadOnlyList<string> Ignored)
 {
     /// <summary>If true, a shard that is missing from the snapshot is restored as an empty shard.</summary>
     public bool IsPartial { get; init; }

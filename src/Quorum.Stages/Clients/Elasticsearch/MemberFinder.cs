@@ -20,7 +20,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     private DateTimeOffset _surveyedAt;
 
     /// <summary>The most recently found cluster member, or null if none has been found yet.</summary>
-    public NodeAnswer? Last { get; private set; }
+    public NodeResponse? Last { get; private set; }
 
     private int Count => transport.Nodes.Count;
 
@@ -28,53 +28,53 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     /// Returns a survey of the nodes, which concurrent calls share. A survey that found a cluster member is cached for a short time, or
     /// until a request to that member fails.
     /// </summary>
-    /// <param name="doubted">A node that has just failed to give a usable response.</param>
-    public Task<NodeSurvey> FindAsync(int? doubted, CancellationToken cancellation)
+    /// <param name="failedNode">A node that has just failed to give a usable response.</param>
+    public Task<NodeSurvey> FindAsync(int? failedNode, CancellationToken cancellation)
     {
         lock (_lock)
         {
             var member = _survey is { IsCompletedSuccessfully: true } ? _survey.Result.Member : null;
             var isStillGood = member is not null
-                && member.Node != doubted
+                && member.Node != failedNode
                 && clock.Now - _surveyedAt < transport.AttemptTimeout;
             if (isStillGood || _survey is { IsCompleted: false }) return _survey!.WaitAsync(cancellation);
 
             _surveyedAt = clock.Now;
 
             // The first node is queried ahead of the others, because in a healthy cluster one response is enough.
-            _survey = SurveyAsync(doubted, transport.ShortTime / 4, CancellationToken.None);
+            _survey = SurveyAsync(failedNode, transport.ShortTime / 4, CancellationToken.None);
             return _survey.WaitAsync(cancellation);
         }
     }
 
     /// <summary>Queries the nodes with a short timeout, bypassing the cached survey.</summary>
-    /// <param name="doubted">A node that has just failed to give a usable response. It is queried last.</param>
+    /// <param name="failedNode">A node that has just failed to give a usable response. It is queried last.</param>
     /// <param name="headStart">How long to wait for the first node before querying the others.</param>
-    public async Task<NodeSurvey> SurveyAsync(int? doubted, TimeSpan headStart, CancellationToken cancellation)
+    public async Task<NodeSurvey> SurveyAsync(int? failedNode, TimeSpan headStart, CancellationToken cancellation)
     {
         using var timeout = new CancellationTokenSource(transport.ShortTime, clock.Timers());
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
 
-        var first = doubted is null ? Last?.Node ?? 0 : doubted.Value + 1;
-        List<Task<NodeAnswer>> asked = [AskAsync(first % Count, limit.Token)];
-        await Task.WhenAny(asked[0], Task.Delay(headStart, clock.Timers(), limit.Token));
+        var first = failedNode is null ? Last?.Node ?? 0 : failedNode.Value + 1;
+        List<Task<NodeResponse>> queries = [QueryAsync(first % Count, limit.Token)];
+        await Task.WhenAny(queries[0], Task.Delay(headStart, clock.Timers(), limit.Token));
 
         if (!IsSettled())
         {
             var others = Enumerable.Range(first + 1, Count - 1);
-            asked.AddRange(others.Select(node => AskAsync(node % Count, limit.Token)));
+            queries.AddRange(others.Select(node => QueryAsync(node % Count, limit.Token)));
         }
 
         try
         {
-            await foreach (var answer in Task.WhenEach(asked))
+            await foreach (var response in Task.WhenEach(queries))
             {
-                await answer;
+                await response;
                 if (IsSettled()) break;
             }
             cancellation.ThrowIfCancellationRequested();
 
-            var survey = Answered();
+            var survey = SurveySoFar();
             Last = survey.Member ?? Last;
             KeepForRunCommand(survey);
             return survey;
@@ -86,21 +86,21 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
 
         bool IsSettled()
         {
-            var survey = Answered();
-            return survey.IsSettled && survey.Member is not null && survey.Member.Node != doubted;
+            var survey = SurveySoFar();
+            return survey.IsSettled && survey.Member is not null && survey.Member.Node != failedNode;
         }
 
-        NodeSurvey Answered()
+        NodeSurvey SurveySoFar()
         {
-            var answers = asked.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result);
-            return new(Count, [.. answers]);
+            var responses = queries.Where(each => each.IsCompletedSuccessfully).Select(each => each.Result);
+            return new(Count, [.. responses]);
         }
     }
 
     /// <summary>Creates the exception for a survey in which <see cref="NodeSurvey.RefusesLogin"/> is true.</summary>
     public ElasticsearchException Refusal(string call, NodeSurvey survey)
     {
-        var refusing = survey.Answers.Where(answer => answer.RefusesLogin).ToList();
+        var refusing = survey.Answers.Where(response => response.RefusesLogin).ToList();
         return new(
             call, transport.Nodes[refusing[0].Node], HttpStatusCode.Unauthorized, "security_exception",
             $"unable to authenticate on {refusing.Count} of {Count} nodes");
@@ -118,15 +118,15 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
     }
 
-    private async Task<NodeAnswer> AskAsync(int node, CancellationToken limit)
+    private async Task<NodeResponse> QueryAsync(int node, CancellationToken limit)
     {
         var address = transport.Nodes[node];
         try
         {
             var call = new ElasticsearchCall(HttpMethod.Get, OwnView, MayRepeat: Count == 1);
-            var answer = await transport.Only(address).SendAsync(call, limit);
+            var response = await transport.Only(address).SendAsync(call, limit);
 
-            var view = JsonSerializer.Deserialize<WireView>(answer.Bytes, ElasticsearchClient.Format);
+            var view = JsonSerializer.Deserialize<WireView>(response.Bytes, ElasticsearchClient.Format);
             var hasMaster = !string.IsNullOrEmpty(view?.MasterNode);
             return new(node, view?.ClusterUuid, hasMaster, view?.Nodes?.Count ?? 0);
         }

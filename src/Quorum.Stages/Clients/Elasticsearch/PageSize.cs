@@ -6,14 +6,14 @@ namespace Quorum.Clients.Elasticsearch;
 internal static class PageSize
 {
     /// <summary>The maximum size of a page with several items. A larger page is requested again with fewer items.</summary>
-    public const int MostBytes = 8 * UsualBytes;
+    public const int MaxBytes = 8 * TargetBytes;
 
     /// <summary>The target page size, which a tunnel transfers in about a second.</summary>
-    private const int UsualBytes = 1 << 20;
+    private const int TargetBytes = 1 << 20;
 
     /// <summary>Returns how many items fit into a page, based on the average item size in an earlier response.</summary>
-    public static int Fitting(int items, long bytes, int most) => (int)Math.Clamp(UsualBytes * (long)items / Math.Max(1, bytes), 1, most);
+    public static int Fitting(int items, long bytes, int most) => (int)Math.Clamp(TargetBytes * (long)items / Math.Max(1, bytes), 1, most);
 
     /// <summary>Returns the size to try after a page was too large.</summary>
-    public static int Smaller(int items) => Math.Max(1, items / (MostBytes / UsualBytes));
+    public static int Smaller(int items) => Math.Max(1, items / (MaxBytes / TargetBytes));
 }

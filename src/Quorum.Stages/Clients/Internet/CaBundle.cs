@@ -18,7 +18,7 @@ internal sealed class CaBundle : DelegatingHandler
     /// The phrase that identifies an untrusted certificate error. Text is matched because checks and rolls keep only an exception's
     /// message.
     /// </summary>
-    public const string Words = "has a certificate that this machine does not trust";
+    public const string UntrustedPhrase = "has a certificate that this machine does not trust";
 
     private readonly string? _file;
 
@@ -29,18 +29,18 @@ internal sealed class CaBundle : DelegatingHandler
     }
 
     /// <summary>The path in <c>AWS_CA_BUNDLE</c>, or null if the variable is not set.</summary>
-    private static string? Given => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file ? file : null;
+    private static string? ConfiguredFile => Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } file ? file : null;
 
     /// <summary>
     /// Creates the innermost HTTP handler for an AWS or registry client. Elasticsearch clients do not use it, because they trust only the
     /// cluster's CA.
     /// </summary>
-    public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), Given);
+    public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), ConfiguredFile);
 
     /// <returns>An exception with advice if the error is about an untrusted certificate, and otherwise null.</returns>
     public static StageException? Explain(Exception error)
     {
-        if (!error.Message.Contains(Words, StringComparison.Ordinal)) return null;
+        if (!error.Message.Contains(UntrustedPhrase, StringComparison.Ordinal)) return null;
 
         return new(
             error.Message,
@@ -100,5 +100,5 @@ internal sealed class CaBundle : DelegatingHandler
         return cas.Count > 0 ? cas : throw Untrusted($"{Variable} ({file}) has no certificate in PEM format.");
     }
 
-    private static AuthenticationException Untrusted(string why) => new($"the server {Words}. {why}");
+    private static AuthenticationException Untrusted(string why) => new($"the server {UntrustedPhrase}. {why}");
 }

@@ -34,7 +34,7 @@ public sealed record ProgramModule(string Name, Guid Id);
 public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(5);
     private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
     private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
@@ -101,7 +101,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
         // An existing cluster keeps its runtime, even if "auto" would now choose a different one.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
-        await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).PollsAsync(cancellation))
         {
             try
             {
@@ -120,10 +120,10 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
                 $"check {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
         var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
-        var ended = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
-        if (process.ExitCode == TakenCode) throw new PortTakenException(ended);
+        var exitMessage = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
+        if (process.ExitCode == TakenCode) throw new PortTakenException(exitMessage);
 
-        throw new StageException(ended, RemedyFor(process.ExitCode));
+        throw new StageException(exitMessage, RemedyFor(process.ExitCode));
     }
 
     // The advice depends on the exit code. The process's own error message already names the file, folder or port.
@@ -155,7 +155,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         {
             // SIGTERM lets the process stop its containers. A shell sends the signal because .NET cannot.
             using var kill = Process.Start("/bin/sh", ["-c", $"kill {pid} 2>/dev/null"]);
-            await UntilEndedAsync(pid, cancellation);
+            await UntilExitedAsync(pid, cancellation);
         }
     }
 
@@ -170,22 +170,22 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         try
         {
             using var http = Client();
-            using var told = await http.PostAsync(
+            using var response = await http.PostAsync(
                 $"{settings.LocalEndpoint}/_quorum/shutdown{(forget ? "?forget=true" : "")}", null, cancellation);
-            told.EnsureSuccessStatusCode();
+            response.EnsureSuccessStatusCode();
         }
         catch (HttpRequestException silent) when (silent.StatusCode is null)
         {
             // The process is already shutting down.
         }
 
-        await UntilEndedAsync(running.Pid, cancellation);
+        await UntilExitedAsync(running.Pid, cancellation);
     }
 
-    private async Task UntilEndedAsync(int pid, CancellationToken cancellation)
+    private async Task UntilExitedAsync(int pid, CancellationToken cancellation)
     {
         var wait = new Wait("the embedded AWS to exit", StopLimit, Pauses, clock);
-        if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasEnded(pid)), cancellation))
+        if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasExited(pid)), cancellation))
             throw new StageException($"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
     }
 
@@ -200,9 +200,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     /// <summary>Returns the health of this folder's embedded AWS, or null if it is not running.</summary>
     public async Task<LocalCloudHealth?> FindAsync(CancellationToken cancellation) =>
-        PortInUse(settings) == Port ? await AskAsync(cancellation) : null;
+        PortInUse(settings) == Port ? await ReadHealthAsync(cancellation) : null;
 
-    private async Task<LocalCloudHealth?> AskAsync(CancellationToken cancellation, bool again = true)
+    private async Task<LocalCloudHealth?> ReadHealthAsync(CancellationToken cancellation, bool again = true)
     {
         try
         {
@@ -221,7 +221,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         // A process that is shutting down drops its connections, so try once more.
         catch (HttpRequestException dropped) when (again && dropped.StatusCode is null)
         {
-            return await AskAsync(cancellation, again: false);
+            return await ReadHealthAsync(cancellation, again: false);
         }
         catch (Exception other)
             when (other is HttpRequestException or System.Text.Json.JsonException or TaskCanceledException
@@ -281,7 +281,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private HttpClient Client()
     {
         var http = new LocalAccessKey(settings.LocalKeyFile).Client();
-        http.Timeout = Wire.Limit(AnswerLimit);
+        http.Timeout = Wire.Limit(ResponseLimit);
         return http;
     }
 }

@@ -7,7 +7,7 @@ internal class LocalMachine
 
     public virtual bool IsFree(int port) => LocalPorts.IsFree(port);
 
-    public virtual bool HasEnded(int pid) => !Processes.IsAlive(pid);
+    public virtual bool HasExited(int pid) => !Processes.IsAlive(pid);
 
     /// <summary>Starts the embedded AWS inside this process.</summary>
     /// <returns>False if the embedded AWS needs a separate process, which is always the case on a real machine.</returns>

@@ -16,7 +16,7 @@ internal static class Processes
     public static string Place { get; } = FindPlace();
 
     /// <summary>Returns true only if the process has certainly exited.</summary>
-    public static bool HasEnded(string place, int id) => place == Place && !IsAlive(id);
+    public static bool HasExited(string place, int id) => place == Place && !IsAlive(id);
 
     /// <param name="id">The id of a process that ran in this <see cref="Place"/>.</param>
     public static bool IsAlive(int id)

@@ -19,7 +19,7 @@ internal sealed partial record JoinTrouble(bool FindsNoMaster, string? DataOf, b
         // A rejected join is logged every second with a stack trace, so "master not discovered" may no longer be in the log's tail.
         var refused = lines.Select(line => Refused.Match(line)).FirstOrDefault(match => match.Success);
 
-        var cause = LastWords.Cause(Enumerable.Reverse(lines));
+        var cause = ExitLog.Cause(Enumerable.Reverse(lines));
         if (searching is not null) cause ??= "it finds no master";
 
         return new(

@@ -27,11 +27,12 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         var request = new GetLogEventsRequest { LogGroupName = group, LogStreamName = stream, Limit = TailLines };
         for (var page = 0; page < MaxPages && lines.Count < TailLines; page++)
         {
-            var answer = await AwsFailures.Classify("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
-            lines.InsertRange(0, (answer.Events ?? []).Select(each => each.Message));
+            var response =
+                await AwsFailures.Classify("logs:GetLogEvents", () => logs.GetLogEventsAsync(request, cancellation), cancellation);
+            lines.InsertRange(0, (response.Events ?? []).Select(each => each.Message));
             // An empty page does not mean that the start of the stream was reached. Only an unchanged token does.
-            if (answer.NextBackwardToken == request.NextToken) break;
-            request.NextToken = answer.NextBackwardToken;
+            if (response.NextBackwardToken == request.NextToken) break;
+            request.NextToken = response.NextBackwardToken;
         }
         return lines;
     }
@@ -65,8 +66,8 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
             // An empty page with a token is not the end: CloudWatch searches the group piece by piece.
             for (var page = 0; page < MostSearchedPages; page++)
             {
-                var answer = await logs.FilterLogEventsAsync(request, cancellation);
-                foreach (var each in answer.Events ?? [])
+                var response = await logs.FilterLogEventsAsync(request, cancellation);
+                foreach (var each in response.Events ?? [])
                 {
                     found.Enqueue(
                         new LogLine(
@@ -75,8 +76,8 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
                             (each.Message ?? "").TrimEnd()));
                     if (found.Count > lines) found.Dequeue();
                 }
-                if (string.IsNullOrEmpty(answer.NextToken)) return [.. found];
-                request.NextToken = answer.NextToken;
+                if (string.IsNullOrEmpty(response.NextToken)) return [.. found];
+                request.NextToken = response.NextToken;
             }
         }
         catch (AmazonCloudWatchLogsException refused)

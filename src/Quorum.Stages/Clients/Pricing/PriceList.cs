@@ -18,7 +18,7 @@ namespace Quorum.Clients.Pricing;
 internal sealed class PriceList(HttpClient http, string region) : IDisposable
 {
     public const string Service = "pricing";
-    public const string Right = $"{Service}:GetProducts";
+    public const string Permission = $"{Service}:GetProducts";
 
     private const int PageSize = 100;
     private const int MiBInAGiB = 1024;
@@ -34,7 +34,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     {
         if (settings.Cloud == CloudKind.Local) return null;
 
-        var home = Home(settings.Region);
+        var home = EndpointRegion(settings.Region);
         if (home is null) return null;
 
         wire ??= new PacedHandler(new(), Service)
@@ -49,7 +49,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
     /// Returns which of the three Price List endpoint regions to query. Returns null for China and GovCloud, whose credentials these
     /// endpoints do not accept.
     /// </summary>
-    private static string? Home(string region)
+    private static string? EndpointRegion(string region)
     {
         if (RegionEndpoint.GetBySystemName(region).PartitionName != "aws") return null;
 
@@ -112,7 +112,7 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         var filters = pairs.Split(';')
             .Select(pair => pair.Split('='))
             .Select(pair => new JsonObject { ["Type"] = "TERM_MATCH", ["Field"] = pair[0], ["Value"] = pair[1] });
-        var asked = new JsonObject
+        var query = new JsonObject
         {
             ["ServiceCode"] = product.Service,
             ["Filters"] = new JsonArray([.. filters]),
@@ -123,33 +123,33 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
         List<string> found = [];
         while (true)
         {
-            var page = await AskAsync(asked, cancellation);
+            var page = await PostAsync(query, cancellation);
             found.AddRange(page.GetProperty("PriceList").EnumerateArray().Select(offer => $"{offer}"));
 
             var next = Text(page, "NextToken");
             if (string.IsNullOrEmpty(next)) return found;
 
-            asked["NextToken"] = next;
+            query["NextToken"] = next;
         }
     }
 
-    private async Task<JsonElement> AskAsync(JsonObject asked, CancellationToken cancellation)
+    private async Task<JsonElement> PostAsync(JsonObject query, CancellationToken cancellation)
     {
         using var request = new HttpRequestMessage(HttpMethod.Post, "")
         {
-            Content = new StringContent(asked.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.1")),
+            Content = new StringContent(query.ToJsonString(), new MediaTypeHeaderValue("application/x-amz-json-1.1")),
         };
         request.Headers.Add("X-Amz-Target", "AWSPriceListService.GetProducts");
 
-        using var answer = await http.SendAsync(request, cancellation);
-        var json = JsonElement.Parse(await answer.Content.ReadAsByteArrayAsync(cancellation));
-        if (answer.IsSuccessStatusCode) return json;
+        using var response = await http.SendAsync(request, cancellation);
+        var json = JsonElement.Parse(await response.Content.ReadAsByteArrayAsync(cancellation));
+        if (response.IsSuccessStatusCode) return json;
 
-        var message = Text(json, "Message") ?? Text(json, "message") ?? $"HTTP {(int)answer.StatusCode}";
+        var message = Text(json, "Message") ?? Text(json, "message") ?? $"HTTP {(int)response.StatusCode}";
         throw new AmazonServiceException(message)
         {
             ErrorCode = Text(json, "__type")?.Split('#')[^1],
-            StatusCode = answer.StatusCode,
+            StatusCode = response.StatusCode,
         };
     }
 

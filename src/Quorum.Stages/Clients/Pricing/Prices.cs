@@ -22,14 +22,14 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     /// Returns the prices of the products. If the Price List cannot be read, it falls back to Quorum's built-in table, and
     /// <see cref="Source"/> includes the reason.
     /// </summary>
-    /// <param name="whyNotAsk">A reason not to call AWS. Cached prices are still used.</param>
+    /// <param name="whyNotQuery">A reason not to call AWS. Cached prices are still used.</param>
     /// <param name="wire">A handler that replaces request signing and the network.</param>
     public static async Task<Prices> ForAsync(
         QuorumSettings settings,
         IClock clock,
         IReadOnlyCollection<Product> products,
         CancellationToken cancellation,
-        string? whyNotAsk = null,
+        string? whyNotQuery = null,
         HttpMessageHandler? wire = null)
     {
         using var list = PriceList.Open(settings, wire);
@@ -45,7 +45,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         var missing = products.Where(product => !known.ContainsKey(product.Usage)).Distinct().ToList();
         if (missing.Count > 0)
         {
-            var reason = whyNotAsk ?? await AskAsync();
+            var reason = whyNotQuery ?? await FetchAsync();
             if (reason is not null) return FromTable(settings.Region, reason);
         }
 
@@ -53,14 +53,14 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
         var source = $"AWS's Price List as of {oldest:yyyy-MM-dd}";
         return new(product => known.GetValueOrDefault(product.Usage)?.Month, settings.Region, source);
 
-        async Task<string?> AskAsync()
+        async Task<string?> FetchAsync()
         {
             using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             limit.CancelAfter(Limit);
             var before = known.Count;
             var failure = await AwsFailures.OrElse(
                 unread => unread.Message,
-                () => AwsFailures.Classify(PriceList.Right, () => ReadAsync(limit.Token), cancellation));
+                () => AwsFailures.Classify(PriceList.Permission, () => ReadAsync(limit.Token), cancellation));
 
             // The cache is written even after a failure, so that the next run only has to request the remaining prices.
             if (known.Count > before) cache.Write(known);
@@ -82,10 +82,10 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
     }
 
     /// <summary>Formats an amount in USD. Small amounts include cents, so that they are not rounded to 0.</summary>
-    public static string Say(decimal amount) => amount < 10 ? $"{amount:0.00} USD" : $"{amount:N0} USD";
+    public static string Format(decimal amount) => amount < 10 ? $"{amount:0.00} USD" : $"{amount:N0} USD";
 
     /// <summary>Returns a text such as <c>+ 120 USD a month</c>.</summary>
-    public static string SayChange(decimal amount) => $"{(amount < 0 ? '-' : '+')} {Say(Math.Abs(amount))} a month";
+    public static string FormatChange(decimal amount) => $"{(amount < 0 ? '-' : '+')} {Format(Math.Abs(amount))} a month";
 
     private static Prices FromTable(string region, string reason)
     {

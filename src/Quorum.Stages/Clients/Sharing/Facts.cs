@@ -4,13 +4,13 @@ namespace Quorum.Clients.Sharing;
 /// Caches the values ("facts") that a run has read. Each fact is read on first use, and all callers then get the same value or the same
 /// error. Concurrent callers share one read.
 /// </summary>
-/// <param name="mayPass">Returns true for a transient failure, such as a timeout. Transient failures are not cached.</param>
-internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayPass)
+/// <param name="isTransient">Returns true for a transient failure, such as a timeout. Transient failures are not cached.</param>
+internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTransient)
 {
     /// <summary>How long a fact is cached. Facts expire even if this run changes nothing, because others may change the account.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
-    private readonly Dictionary<Question, (Task Answer, DateTimeOffset At)> _known = [];
+    private readonly Dictionary<FactKey, (Task Answer, DateTimeOffset At)> _known = [];
     private int _suspensions;
 
     /// <summary>
@@ -18,20 +18,20 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     /// </summary>
     public bool AreShared { get; set; }
 
-    public async Task<T> ReadAsync<T>(Question question, Func<Task<T>> read, CancellationToken cancellation)
+    public async Task<T> ReadAsync<T>(FactKey question, Func<Task<T>> read, CancellationToken cancellation)
     {
         var isKept = question.OutlastsPolls || (AreShared && Volatile.Read(ref _suspensions) == 0);
         if (!isKept) return await read();
 
         var own = new TaskCompletionSource<Task<T>>();
-        var answer = Claim(question, own.Task);
-        if (answer == own.Task) own.SetResult(ReadOnceAsync(question, read));
+        var result = Claim(question, own.Task);
+        if (result == own.Task) own.SetResult(ReadOnceAsync(question, read));
 
         try
         {
-            return await answer.Unwrap().WaitAsync(answer == own.Task ? CancellationToken.None : cancellation);
+            return await result.Unwrap().WaitAsync(result == own.Task ? CancellationToken.None : cancellation);
         }
-        catch (OperationCanceledException) when (answer != own.Task && !cancellation.IsCancellationRequested)
+        catch (OperationCanceledException) when (result != own.Task && !cancellation.IsCancellationRequested)
         {
             // The caller that started the shared read was cancelled, but this caller still needs the value.
             return await read();
@@ -49,7 +49,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     /// </summary>
     public void Discard() => Discard(question => question.Topic != Topic.Caller);
 
-    public void Discard(Func<Question, bool> isOutdated)
+    public void Discard(Func<FactKey, bool> isOutdated)
     {
         lock (_known)
         {
@@ -71,7 +71,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
     }
 
     /// <returns>The cached or in-flight read if there is one, and otherwise the caller's task.</returns>
-    private Task<T> Claim<T>(Question question, Task<T> own)
+    private Task<T> Claim<T>(FactKey question, Task<T> own)
     {
         lock (_known)
         {
@@ -83,13 +83,13 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> mayP
         }
     }
 
-    private async Task<T> ReadOnceAsync<T>(Question question, Func<Task<T>> read)
+    private async Task<T> ReadOnceAsync<T>(FactKey question, Func<Task<T>> read)
     {
         try
         {
             return await read();
         }
-        catch (Exception failure) when (failure is OperationCanceledException || question.OutlastsPolls || mayPass(failure))
+        catch (Exception failure) when (failure is OperationCanceledException || question.OutlastsPolls || isTransient(failure))
         {
             Discard(known => known == question);
             throw;

@@ -20,12 +20,12 @@ internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandle
         }
     }
 
-    private async Task<HttpResponseMessage> ShareAsync(Question question, HttpRequestMessage request, CancellationToken cancellation)
+    private async Task<HttpResponseMessage> ShareAsync(FactKey question, HttpRequestMessage request, CancellationToken cancellation)
     {
         var (status, body) = await facts.ReadAsync(question, ReadAsync, cancellation);
-        var answer = new HttpResponseMessage(status) { Content = new ByteArrayContent(body), RequestMessage = request };
-        if (!answer.IsSuccessStatusCode) facts.Discard(known => known == question);
-        return answer;
+        var response = new HttpResponseMessage(status) { Content = new ByteArrayContent(body), RequestMessage = request };
+        if (!response.IsSuccessStatusCode) facts.Discard(known => known == question);
+        return response;
 
         async Task<(System.Net.HttpStatusCode, byte[])> ReadAsync()
         {

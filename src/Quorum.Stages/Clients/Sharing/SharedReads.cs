@@ -15,7 +15,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
     {
         var call = executionContext.RequestContext;
-        if (QuestionOf(call.OriginalRequest) is { } question)
+        if (KeyOf(call.OriginalRequest) is { } question)
             return await facts.ReadAsync(question, () => base.InvokeAsync<T>(executionContext), call.CancellationToken);
 
         try
@@ -29,7 +29,7 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         }
     }
 
-    private static Question? QuestionOf(AmazonWebServiceRequest request) => request switch
+    private static FactKey? KeyOf(AmazonWebServiceRequest request) => request switch
     {
         Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
         GetParameterRequest get when !IsTheLock(get.Name) => new(Topic.Parameter, Describe(request), get.Name.Split(':')[0]),

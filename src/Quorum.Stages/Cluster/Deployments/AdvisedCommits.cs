@@ -27,21 +27,21 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         return new(commit, commit) { Here = Here };
     }
 
-    /// <param name="whole">The deployed part whose commit should be deployed again.</param>
-    public DeployedCheckout ToRepeat(DeployedPart whole)
+    /// <param name="basePart">The deployed part whose commit should be deployed again.</param>
+    public DeployedCheckout ToRepeat(DeployedPart basePart)
     {
-        var stack = deployed.Stack is { Commit: not null } recorded ? recorded : whole;
+        var stack = deployed.Stack is { Commit: not null } recorded ? recorded : basePart;
         var definitions = deployed.Logins ?? deployed.Definitions;
-        var hasOtherStack = !AreOfOneSource(whole, stack);
-        var lacksTheRelease = hasOtherStack && ReleaseOf(stack) != ReleaseOf(whole);
-        var lacksOptions = hasOtherStack && OptionsOf(whole) != stack.Content;
-        var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(whole, stack, "infra");
+        var hasOtherStack = !AreOfOneSource(basePart, stack);
+        var lacksTheRelease = hasOtherStack && ReleaseOf(stack) != ReleaseOf(basePart);
+        var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
+        var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(basePart, stack, "infra");
 
         // After a failed roll, keeping the current stack could repeat the failure, because the stack determines the nodes' heap and roles.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
-        var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(whole, definitions, "cluster");
+        var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(basePart, definitions, "cluster");
 
-        var commit = WithItsEdits(whole.Commit!);
+        var commit = WithItsEdits(basePart.Commit!);
         return new(isUnsafe ? null : commit, lacksTheStack ? WithItsEdits(stack.Commit!) : commit)
         {
             KeepsTheStack = lacksTheStack,
@@ -63,7 +63,7 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
-        return _checkout.Changes(_checkout.ForkWith(source.Base)).FirstOrDefault(commit => _checkout.FilesOf(commit) == source.Files);
+        return _checkout.Changes(_checkout.MergeBaseWith(source.Base)).FirstOrDefault(commit => _checkout.FilesOf(commit) == source.Files);
     }
 
     /// <summary>
@@ -81,9 +81,9 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
     /// <summary>Returns whether the second part may include changes to this folder that are missing from the first part's commit.</summary>
-    private bool Lacks(DeployedPart whole, DeployedPart? other, string folder)
+    private bool Lacks(DeployedPart basePart, DeployedPart? other, string folder)
     {
-        if (whole.Commit is not { } own || other?.Commit is not { } theirs || AreOfOneSource(whole, other)) return false;
+        if (basePart.Commit is not { } own || other?.Commit is not { } theirs || AreOfOneSource(basePart, other)) return false;
 
         return theirs.EditedIn is not null || !_checkout.HasChangesOf(own.Id, theirs.Id, folder);
     }
@@ -92,8 +92,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// Returns the hash of the stack options that a part was deployed with. Only the nodes' record stores this hash, so it is known only
     /// for parts with the same commit and edits as the nodes.
     /// </summary>
-    private string? OptionsOf(DeployedPart whole) =>
-        deployed.Nodes is { } nodes && AreOfOneSource(whole, nodes) ? nodes.OnStack : null;
+    private string? OptionsOf(DeployedPart basePart) =>
+        deployed.Nodes is { } nodes && AreOfOneSource(basePart, nodes) ? nodes.OnStack : null;
 
     private static bool AreOfOneSource(DeployedPart one, DeployedPart other) =>
         (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);

@@ -54,7 +54,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         // A workflow on the main branch never counts as edited. It generates its extra files itself, and its options are committed.
         var isTyped = Invocation.Current?.Shaping(Advice.Deploy).Any(option => !OptionsOfChecks.Contains(option.Name)) == true;
         var isEdited = !main.IsCheckedOut && (isTyped || checkout.IsDirty());
-        var fork = main.IsCheckedOut ? head : checkout.ForkWithBranch(main.Name);
+        var fork = main.IsCheckedOut ? head : checkout.MergeBaseWithBranch(main.Name);
         return new(new DatedCommit(head, checkout.TimeOf(head)), isEdited ? PlaceOf(root) : null)
         {
             WentBackFrom = before is not null && before.Newest.IsNewerThan(checkout) ? before.Newest : null,

@@ -169,8 +169,13 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
 
         // An older Quorum release deployed last, and it always deploys all parts together. The recorded release numbers are kept, so that
         // the next update can tell what the older release reverted.
-        DeployedPart? Former(DeployedPart? part) => new(From: commit, Release: part?.Release);
-        var parts = new Deployed { Stack = Former(own.Stack), Nodes = Former(own.Nodes), Definitions = Former(own.Definitions) };
+        DeployedPart? FromOlderRelease(DeployedPart? part) => new(From: commit, Release: part?.Release);
+        var parts = new Deployed
+        {
+            Stack = FromOlderRelease(own.Stack),
+            Nodes = FromOlderRelease(own.Nodes),
+            Definitions = FromOlderRelease(own.Definitions),
+        };
         return (parts with { KeptVersions = own.KeptVersions, Mirrored = [ShortHash.Of(commit!)], IsDamaged = own.IsDamaged }, commit);
     });
 }

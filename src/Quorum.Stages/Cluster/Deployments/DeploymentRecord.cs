@@ -12,8 +12,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     public DeploymentRecord Replacing(DeployedPart? before, Manifest manifest)
     {
         var next = this with { History = History.With(manifest) };
-        if (History.ManifestOf(before) is not { } former) return next.Listing();
-        return former.Id == manifest.Id ? next : next.Listing(former.Describe(manifest));
+        if (History.ManifestOf(before) is not { } previous) return next.Listing();
+        return previous.Id == manifest.Id ? next : next.Listing(previous.Describe(manifest));
     }
 
     /// <summary>Records that a roll has deployed this configuration to every node.</summary>

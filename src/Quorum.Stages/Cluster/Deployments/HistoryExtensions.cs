@@ -13,7 +13,7 @@ internal static class HistoryExtensions
             context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
         /// <summary>Reads the deployed state for a read-only command. Returns an empty record if the state cannot be read.</summary>
-        public async Task<Deployed> LookAtDeployedAsync(CancellationToken cancellation)
+        public async Task<Deployed> ReadDeployedOrEmptyAsync(CancellationToken cancellation)
         {
             try
             {
@@ -33,7 +33,7 @@ internal static class HistoryExtensions
         /// </summary>
         public async Task<ProvisionedCluster> DeployedClusterAsync()
         {
-            var standing = await Standing.ReadAsync(run.Context, run.Cancellation);
+            var standing = await DeployedStatus.ReadAsync(run.Context, run.Cancellation);
             run.Results.Keep(standing);
             Invocation.Current?.Deployed = standing?.Mending;
             return await run.ClusterAsync();
@@ -43,7 +43,7 @@ internal static class HistoryExtensions
         public async Task<ProvisionedCluster> AnnounceDeployedClusterAsync()
         {
             var cluster = await run.DeployedClusterAsync();
-            if (run.Results.Of<Standing>() is { } standing) run.Output.Say($"{Standing.Fact}: {standing.Text}");
+            if (run.Results.Of<DeployedStatus>() is { } standing) run.Output.Say($"{DeployedStatus.Fact}: {standing.Text}");
             return cluster;
         }
     }

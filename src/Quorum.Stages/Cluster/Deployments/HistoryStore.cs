@@ -46,7 +46,7 @@ internal sealed class HistoryStore(RecordStore records)
     public async Task<HistoryPointer> WriteAsync(DeploymentHistory history, HistoryPointer? present, CancellationToken cancellation)
     {
         var text = Pack(JsonSerializer.Serialize(history, Format));
-        var chunks = text.Chunk(RecordStore.MostBytes).ToList();
+        var chunks = text.Chunk(RecordStore.MaxBytes).ToList();
         var last = history.Deployments is [.., var newest] ? newest.Number : present?.Last ?? 0;
         var pointer = new HistoryPointer(present?.Copy == "a" ? "b" : "a", chunks.Count, ShortHash.Of(text), last);
         foreach (var (name, chunk) in ChunksOf(pointer).Zip(chunks)) await records.WriteAsync(name, new string(chunk), cancellation);

@@ -85,5 +85,5 @@ internal sealed class SsmLock(RecordStore records)
 
     /// <summary>Returns false if the lock has expired, or if its holder's process has certainly exited.</summary>
     private static bool IsAlive(LockText held, DateTimeOffset now, TimeSpan expiry) =>
-        now - held.Heartbeat <= expiry && !Processes.HasEnded(held.Host, held.Process);
+        now - held.Heartbeat <= expiry && !Processes.HasExited(held.Host, held.Process);
 }

@@ -10,7 +10,7 @@ public sealed record IndexRights(string Pattern, string[] Rights, bool Restricte
 /// <param name="Cluster">The cluster privileges, as privilege names or action names.</param>
 public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] Indices)
 {
-    internal const string RightsKey = "quorum_rights";
+    internal const string PermissionsKey = "quorum_rights";
 
     /// <summary>The Kibana privileges of a read-only user. The user may create data views, because Discover needs one.</summary>
     internal static JsonObject InKibana => new()
@@ -24,14 +24,14 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
     internal bool UsesKibana { get; init; }
 
     /// <summary>A marker in the role's metadata that tells a later run which permissions an application was granted.</summary>
-    internal string? RightsMark { get; init; }
+    internal string? PermissionsMark { get; init; }
 
     /// <summary>Body of <c>PUT /_security/role/&lt;name&gt;</c>.</summary>
     public JsonObject ToJson()
     {
         var body = OnTheCluster();
         if (UsesKibana) body["applications"] = new JsonArray(InKibana);
-        if (RightsMark is not null) body["metadata"]![RightsKey] = RightsMark;
+        if (PermissionsMark is not null) body["metadata"]![PermissionsKey] = PermissionsMark;
         return body;
     }
 
@@ -66,7 +66,7 @@ public static class ClusterRoles
         "cluster:monitor/xpack/ssl/certificates/get",
     ];
 
-    private static readonly string[] Looking =
+    private static readonly string[] Monitoring =
     [
         .. Measuring,
         "cluster:monitor/main", "cluster:monitor/xpack/info", "cluster:monitor/xpack/license/get",
@@ -95,7 +95,7 @@ public static class ClusterRoles
     private const string ListingKeys = "cluster:admin/xpack/security/api_key/get";
 
     // The view_index_metadata privilege is avoided. It includes the validate query API, which can expose field values.
-    private static readonly string[] LookingAtIndices =
+    private static readonly string[] MonitoringIndices =
     [
         "monitor", // to read shard locations, replica counts and wait_for_active_shards
         "indices:admin/ilm/explain", // to read each index's lifecycle step
@@ -130,25 +130,25 @@ public static class ClusterRoles
         // This role runs rolls, verifies writes and takes snapshots.
         (ClusterUse.Deploy, new(
             "quorum_deploy",
-            [.. Looking, .. ReadingDefinitions, .. Deploying],
+            [.. Monitoring, .. ReadingDefinitions, .. Deploying],
             [
-                new("*", [.. LookingAtIndices, "indices:admin/flush"], Restricted: true), // a flush shortens recovery after a restart
+                new("*", [.. MonitoringIndices, "indices:admin/flush"], Restricted: true), // a flush shortens recovery after a restart
                 new(OwnIndices, Proving),
             ])),
         // This role runs the smoke test and Status in production. It cannot change anything or read documents.
         (ClusterUse.Smoke, new(
-            "quorum_smoke", [.. Looking, .. ReadingDefinitions, ListingKeys], [new("*", LookingAtIndices, Restricted: true)])),
+            "quorum_smoke", [.. Monitoring, .. ReadingDefinitions, ListingKeys], [new("*", MonitoringIndices, Restricted: true)])),
         // The restore drill has its own role, because it must read the team's documents to compare a restored index with the original.
         (ClusterUse.Drill, new(
             "quorum_drill",
             [
-                .. Looking,
+                .. Monitoring,
                 "cluster:admin/snapshot/restore", // to restore one index under another name
                 "cluster:admin/snapshot/create", "cluster:admin/snapshot/delete", // for a temporary snapshot of a changed index
             ],
             [
                 // The drill refreshes the original index, so that recent writes are visible.
-                new("*", [.. LookingAtIndices, "indices:data/read/*", "indices:admin/refresh"]),
+                new("*", [.. MonitoringIndices, "indices:data/read/*", "indices:admin/refresh"]),
                 new(OwnIndices, ["indices:admin/delete"]),
             ])),
         // This role is minimal, because every slot's instance can read its user's password.

@@ -24,13 +24,13 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     protected override async Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var answer = await base.SendAsync(request, cancellationToken);
-        if (!await IsLockedOutAsync(request, answer, cancellationToken)) return answer;
+        var response = await base.SendAsync(request, cancellationToken);
+        if (!await IsLockedOutAsync(request, response, cancellationToken)) return response;
 
         var http = await RescueAsync(request.RequestUri!, cancellationToken);
-        if (http is null) return answer;
+        if (http is null) return response;
 
-        answer.Dispose();
+        response.Dispose();
         return await http.SendAsync(request, cancellationToken);
     }
 
@@ -40,22 +40,22 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     /// master, or inside a 200 response to a request for all nodes.
     /// </summary>
     private static async Task<bool> IsLockedOutAsync(
-        HttpRequestMessage request, HttpResponseMessage answer, CancellationToken cancellation)
+        HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancellation)
     {
-        var asksAllNodes = request.Method == HttpMethod.Get
+        var queriesAllNodes = request.Method == HttpMethod.Get
             && request.RequestUri!.Segments is [_, "_nodes" or "_nodes/", ..];
-        return answer.StatusCode switch
+        return response.StatusCode switch
         {
             HttpStatusCode.Unauthorized => true,
             // Newer versions return 503 for the elastic user.
-            HttpStatusCode.ServiceUnavailable => await SaysAsync("retrieve password hash"),
-            HttpStatusCode.Forbidden => await SaysAsync("were not found"),
-            HttpStatusCode.OK when asksAllNodes => await SaysAsync("security_exception"),
+            HttpStatusCode.ServiceUnavailable => await BodyContainsAsync("retrieve password hash"),
+            HttpStatusCode.Forbidden => await BodyContainsAsync("were not found"),
+            HttpStatusCode.OK when queriesAllNodes => await BodyContainsAsync("security_exception"),
             _ => false,
         };
 
-        async Task<bool> SaysAsync(string words) =>
-            (await answer.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
+        async Task<bool> BodyContainsAsync(string words) =>
+            (await response.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
     }
 
     /// <returns>A client with the rescue login if that login is needed and works on this node, and otherwise null.</returns>
@@ -66,13 +66,13 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
             var http = await _rescue.Value.WaitAsync(cancellation);
             if (http is null) return null;
 
-            using var question = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndex));
-            question.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndex));
-            using var answer = await http.SendAsync(question, cancellation);
-            if (!answer.IsSuccessStatusCode) return null;
+            using var probe = new HttpRequestMessage(HttpMethod.Get, new Uri(node, SecurityIndex));
+            probe.Headers.Accept.ParseAdd(AcceptHeader.For(SecurityIndex));
+            using var response = await http.SendAsync(probe, cancellation);
+            if (!response.IsSuccessStatusCode) return null;
 
-            var view = JsonNode.Parse(await answer.Content.ReadAsStringAsync(cancellation))!;
-            return IsAway(view) ? http : null;
+            var view = JsonNode.Parse(await response.Content.ReadAsStringAsync(cancellation))!;
+            return IsUnavailable(view) ? http : null;
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
@@ -82,7 +82,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
     }
 
-    private static bool IsAway(JsonNode view)
+    private static bool IsUnavailable(JsonNode view)
     {
         var indices = view["routing_table"]?["indices"] as JsonObject ?? [];
 

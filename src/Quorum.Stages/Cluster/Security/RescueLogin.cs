@@ -44,12 +44,12 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         return instead with { User = Prefix + generation, PasswordParameter = parameter, Password = password };
     }
 
-    /// <param name="there">Names of the parameters that exist.</param>
+    /// <param name="existing">Names of the parameters that exist.</param>
     /// <returns>Names of the created parameters.</returns>
     public async Task<IReadOnlyList<string>> EnsureAsync(
-        TlsState state, IReadOnlySet<string> there, CancellationToken cancellation)
+        TlsState state, IReadOnlySet<string> existing, CancellationToken cancellation)
     {
-        var made = new List<string>();
+        var created = new List<string>();
         foreach (var generation in Generations(state))
         {
             var parameter = PasswordParameter(generation);
@@ -57,16 +57,16 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
 
             // An existing users line means that the password was already created. A lost password is not replaced, because the nodes would
             // not accept a new one.
-            if (there.Contains(line)) continue;
+            if (existing.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
-                made.Add(parameter);
+                created.Add(parameter);
 
             var password = await store.ReadAsync(parameter, cancellation);
             var text = $"{Prefix}{generation}:{Hash(password!)}";
-            if (await store.WriteSecretAsync(line, text, overwrite: false, cancellation)) made.Add(line);
+            if (await store.WriteSecretAsync(line, text, overwrite: false, cancellation)) created.Add(line);
         }
-        return made;
+        return created;
     }
 
     /// <summary>Deletes the previous generation's rescue password. Its <c>users</c> line is deleted with its certificates.</summary>

@@ -23,20 +23,20 @@ internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeO
     /// Derives the dates of the first certificates from their CA, which was created with them. No signing is recorded until the first
     /// renewal.
     /// </summary>
-    public static Signing Along(CertificateLife ca)
+    public static Signing FromCa(CertificateLife ca)
     {
         var ends = ca.Begins + Skew + NodeValidity;
         return Of(ca with { Ends = ends });
     }
 
     /// <param name="started">The node's start time, or null if it has not started yet.</param>
-    public DateTimeOffset EndsFor(DateTimeOffset? started) => started < At ? Former?.EndsFor(started) ?? FormerEnds : Ends;
+    public DateTimeOffset ExpiryFor(DateTimeOffset? started) => started < At ? Former?.ExpiryFor(started) ?? FormerEnds : Ends;
 
     /// <summary>Returns the record of the next signing, in which the given certificates replace the current ones.</summary>
     /// <param name="starts">The start times of the nodes that use this certificate generation.</param>
     public Signing Then(CertificateLife stored, IReadOnlyList<DateTimeOffset?> starts)
     {
-        var formerEnds = starts.Select(EndsFor).Append(stored.Ends).Min();
+        var formerEnds = starts.Select(ExpiryFor).Append(stored.Ends).Min();
         return (Of(stored) with { FormerEnds = formerEnds, Former = this }).Since(starts.Min());
     }
 

@@ -34,7 +34,7 @@ public enum RotationStep
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
 {
     /// <summary>The suffix of <see cref="TrustLabel"/> after a rotation has removed the previous CA.</summary>
-    internal const string WithoutFormerCa = "-without-former-ca";
+    internal const string WithoutPreviousCa = "-without-former-ca";
 
     private static readonly JsonSerializerOptions Json =
         new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull };
@@ -72,7 +72,7 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     /// A label that changes whenever a CA is added or removed. Earlier Quorum releases removed a CA without restarting the nodes. Such
     /// nodes have a different label, so the next deployment restarts them.
     /// </summary>
-    internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutFormerCa}" : $"{Trust}";
+    internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutPreviousCa}" : $"{Trust}";
 
     /// <exception cref="StageException">The parameter cannot be read.</exception>
     public static TlsState Parse(string text)

@@ -24,7 +24,7 @@ internal sealed class ClusterReader(
         for (var tries = 1; ; tries++)
         {
             var snapshot = await ReadOnceAsync(cancellation);
-            if (snapshot.Unread is null || tries == ClusterAnswers.Tries) return snapshot;
+            if (snapshot.Unread is null || tries == ClusterResponses.Tries) return snapshot;
             await client.TurnToAnotherAsync(cancellation);
         }
     }
@@ -58,7 +58,7 @@ internal sealed class ClusterReader(
         var ((health, reachedMaster), (layout, shards, gaveTable), settings) = (await healthRead, await tableRead, await settingsRead);
         var (nodes, total) = await nodesRead;
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
-        var answers = new ClusterAnswers(
+        var answers = new ClusterResponses(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
             [total, health.NumberOfNodes, layout.NumberOfNodes])
         {

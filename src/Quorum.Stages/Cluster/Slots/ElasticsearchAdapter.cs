@@ -101,7 +101,7 @@ public sealed class ElasticsearchAdapter(
 
         var reader = new ClusterReader(_client, goal, _slotOfId, _table, unread.At);
         var found = unread;
-        await Sorted(async _ => found = await reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
+        await CallAsync(async _ => found = await reader.ReadSuppressionAsync(unread, withAllocation, cancellation));
         return found;
     }
 
@@ -114,28 +114,28 @@ public sealed class ElasticsearchAdapter(
     }
 
     public ValueTask PutRestartRecordAsync(string nodeId, string reason, TimeSpan allocationDelay, CancellationToken cancellation) =>
-        Sorted(client => client.PutRestartAsync(nodeId, reason, allocationDelay, cancellation));
+        CallAsync(client => client.PutRestartAsync(nodeId, reason, allocationDelay, cancellation));
 
     public ValueTask DeleteShutdownRecordAsync(string nodeId, CancellationToken cancellation) =>
-        Sorted(client => client.DeleteShutdownAsync(nodeId, cancellation));
+        CallAsync(client => client.DeleteShutdownAsync(nodeId, cancellation));
 
     public ValueTask SetAllocationPrimariesAsync(bool primaries, CancellationToken cancellation) =>
-        Sorted(client =>
+        CallAsync(client =>
             client.PutSettingsAsync(
                 new Dictionary<string, string?> { [AllocationEnableName] = primaries ? "primaries" : null }, cancellation));
 
-    public ValueTask FlushAsync(CancellationToken cancellation) => Sorted(client => client.FlushAsync(cancellation));
+    public ValueTask FlushAsync(CancellationToken cancellation) => CallAsync(client => client.FlushAsync(cancellation));
 
     public ValueTask RetryFailedCopiesAsync(CancellationToken cancellation) =>
-        Sorted(client => client.RetryFailedCopiesAsync(cancellation));
+        CallAsync(client => client.RetryFailedCopiesAsync(cancellation));
 
     ValueTask IElasticsearchPort.CancelArrivalAsync(string index, int shard, string nodeId, CancellationToken cancellation) =>
-        Sorted(client => client.CancelArrivalAsync(index, shard, nodeId, cancellation));
+        CallAsync(client => client.CancelArrivalAsync(index, shard, nodeId, cancellation));
 
     async ValueTask<IReadOnlyDictionary<string, WorkDone>> IElasticsearchPort.WorkDoneAsync(CancellationToken cancellation)
     {
         List<(string Name, WorkDone Done)> work = [];
-        await Sorted(async client =>
+        await CallAsync(async client =>
         {
             var (recoveries, snapshots) = (client.RecoveriesAsync(cancellation), client.RunningSnapshotsAsync(cancellation));
             await Task.WhenAll(recoveries, snapshots);
@@ -171,7 +171,7 @@ public sealed class ElasticsearchAdapter(
     /// <summary>
     /// Runs a call on the most recently read nodes, and converts a failure into a transient or a permanent exception for the roll.
     /// </summary>
-    internal async ValueTask Sorted(Func<ElasticsearchClient, Task> call)
+    internal async ValueTask CallAsync(Func<ElasticsearchClient, Task> call)
     {
         var client = _client ?? throw new TransientPortException("Elasticsearch was not read yet");
         try

@@ -20,7 +20,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
     private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE instance";
 
     /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
-    private static readonly TimeSpan LogIsWhole = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LogDeliveryTime = TimeSpan.FromSeconds(15);
 
     private static readonly TimeSpan FirstWait = TimeSpan.FromSeconds(3), Pause = TimeSpan.FromSeconds(1);
 
@@ -88,14 +88,14 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
         if (known.IsFinal) return known.Cause;
 
-        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, Pause, clock).LooksAsync(cancellation))
+        await foreach (var _ in new Wait($"the last log lines of {slot}", limit, Pause, clock).PollsAsync(cancellation))
         {
-            var isWhole = clock.Now - failure.StoppedAt > LogIsWhole;
+            var isComplete = clock.Now - failure.StoppedAt > LogDeliveryTime;
             var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
                 _ => [], () => logs.TailAsync(stream, cancellation));
-            known = (LastWords.Cause(lines) ?? known.Cause, isWhole);
+            known = (ExitLog.Cause(lines) ?? known.Cause, isComplete);
             _byTask[failure.TaskArn] = known;
-            if (known.Cause is not null || isWhole) break;
+            if (known.Cause is not null || isComplete) break;
         }
         return known.Cause;
     }

@@ -10,7 +10,7 @@ internal sealed class PolledSettings
     /// <summary>How long defaults are cached. They include values from <c>elasticsearch.yml</c>, which a roll can change.</summary>
     private static readonly TimeSpan DefaultsLife = TimeSpan.FromSeconds(15);
 
-    private Whole? _last;
+    private CachedSettings? _last;
 
     public async Task<ClusterSettings> ReadAsync(ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
     {
@@ -26,5 +26,5 @@ internal sealed class PolledSettings
         return settings;
     }
 
-    private sealed record Whole(ClusterSettings Settings, DateTimeOffset ReadAt);
+    private sealed record CachedSettings(ClusterSettings Settings, DateTimeOffset ReadAt);
 }

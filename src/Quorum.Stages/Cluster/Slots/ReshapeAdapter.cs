@@ -9,20 +9,20 @@ namespace Quorum.Cluster.Slots;
 internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdapter ecs) : IReshapePort
 {
     public ValueTask PutRemoveRecordAsync(string nodeId, string reason, CancellationToken cancellation) =>
-        elasticsearch.Sorted(client => client.PutRemovalAsync(nodeId, reason, cancellation));
+        elasticsearch.CallAsync(client => client.PutRemovalAsync(nodeId, reason, cancellation));
 
     public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        elasticsearch.Sorted(async client =>
+        elasticsearch.CallAsync(async client =>
         {
             var configured = await client.ConfiguredExcludedNamesAsync(cancellation);
             await client.ChangeExcludedNamesAsync(before => KeepingConfigured(configured, before, names), cancellation);
         });
 
     public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        elasticsearch.Sorted(client => client.ExcludeFromVotingAsync(names, cancellation));
+        elasticsearch.CallAsync(client => client.ExcludeFromVotingAsync(names, cancellation));
 
     public ValueTask ClearVotingExclusionsAsync(CancellationToken cancellation) =>
-        elasticsearch.Sorted(client => client.ClearVotingExclusionsAsync(cancellation));
+        elasticsearch.CallAsync(client => client.ClearVotingExclusionsAsync(cancellation));
 
     public ValueTask DeleteServiceAsync(string slot, CancellationToken cancellation) =>
         ecs.DeleteAsync(slot, cancellation);
@@ -31,7 +31,7 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
         ShardView shard, bool primary, string node, CancellationToken cancellation)
     {
         var why = "";
-        await elasticsearch.Sorted(
+        await elasticsearch.CallAsync(
             async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
         return why;
     }

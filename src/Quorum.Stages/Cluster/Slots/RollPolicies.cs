@@ -47,7 +47,7 @@ public static class RollPolicies
     public static Policy Behind(InfraOutputs infra, Policy policy) => policy with
     {
         BalancerDrain = infra.LoadBalancerDnsName is null ? TimeSpan.Zero : BalancerDrain,
-        StopsAt = RunEnd.Current?.StopsAt,
+        StopsAt = RunDeadline.Current?.StopsAt,
     };
 
     public static Policy For(QuorumSettings settings)

@@ -57,7 +57,7 @@ internal sealed class RollSite(
         var current = await CurrentAsync(cancellation);
         var addresses = settings.Cloud == CloudKind.Local ? await AddressesAsync(cancellation) : [];
         var instances = await TypesAsync(cancellation);
-        var revisions = await SideBySide.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
+        var revisions = await ConcurrentReads.ReadAsync(infra.Slots.Where(slot => !slot.Leaving), async slot =>
         {
             // A changed instance type comes with the next instance: until then the task must fit the present one, afterwards the next.
             var type = types?.GetValueOrDefault(slot.Name) ?? TaskDefinitionSpec.Smallest([slot.InstanceType, .. instances[slot.Name]]);
@@ -242,7 +242,7 @@ internal sealed class RollSite(
 
     private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
     {
-        var question = new Question(Topic.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
+        var question = new FactKey(Topic.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
         var hasTls = await aws.Facts.ReadAsync(question, () => Store.ReadTlsAsync(cancellation), cancellation) is not null;
         return (hasTls ? "https" : "http", settings.Access == "ssm" || (hasTls && settings.Cloud == CloudKind.Aws));
     }
@@ -294,7 +294,7 @@ internal sealed class RollSite(
     /// <summary>Slot → private address of its running instance.</summary>
     private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
     {
-        var question = new Question(Topic.Route, (this, "addresses"));
+        var question = new FactKey(Topic.Route, (this, "addresses"));
         var found = await aws.Facts.ReadAsync(question, () => Instances.AddressesAsync(cancellation), cancellation);
 
         // A missing instance may come at any moment.

@@ -33,7 +33,7 @@ public sealed class SlotGuard(StageContext context)
         _removed = [.. change.Leaving.Except(change.Wanted.Slots.Select(slot => slot.Name))];
         if (!formed || change.Leaving.Count == 0) return;
 
-        var (nodes, voting, copies) = await AskAsync(change, cancellation);
+        var (nodes, voting, copies) = await QueryClusterAsync(change, cancellation);
         change.RequireQuorum(nodes, voting);
         change.RequireCopies(nodes, copies);
         Gone = change.Leaving;
@@ -82,7 +82,7 @@ public sealed class SlotGuard(StageContext context)
         await client.ChangeExcludedNamesAsync(names => names.Except(gone), cancellation);
     }
 
-    private async Task<(IReadOnlyList<NodeInfo>, Coordination, IReadOnlyList<ShardCopy>)> AskAsync(
+    private async Task<(IReadOnlyList<NodeInfo>, Coordination, IReadOnlyList<ShardCopy>)> QueryClusterAsync(
         SlotChange change, CancellationToken cancellation)
     {
         try
@@ -99,9 +99,9 @@ public sealed class SlotGuard(StageContext context)
             var nodes = await client.NodesAsync(cancellation);
             return (nodes, voting, copies);
         }
-        catch (Exception silent) when (silent is ElasticsearchException or StageException)
+        catch (Exception failure) when (failure is ElasticsearchException or StageException)
         {
-            throw change.Unanswered(silent);
+            throw change.Unanswered(failure);
         }
     }
 

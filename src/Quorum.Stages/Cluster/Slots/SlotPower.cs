@@ -10,7 +10,7 @@ namespace Quorum.Cluster.Slots;
 /// <summary>Stops and starts several slots at once through ECS, without checking the safety rules of a roll.</summary>
 internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
 {
-    private const string Rights = "ecs:UpdateService, ecs:Describe*";
+    private const string Permissions = "ecs:UpdateService, ecs:Describe*";
 
     public async Task<SlotSet> StoppedAsync()
     {
@@ -25,7 +25,7 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
 
         var names = cluster.PresentGoal.Names(slots);
         run.Progress.Report(new(names, "stopping"));
-        await AwsFailures.Explain($"{names} could not be stopped", Rights, async () =>
+        await AwsFailures.Explain($"{names} could not be stopped", Permissions, async () =>
         {
             foreach (var slot in slots) await cluster.Site.Ecs.StopAsync(slot, run.Cancellation);
             return slots;
@@ -39,9 +39,9 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         if (slots.IsEmpty) return;
 
         var goal = cluster.PresentGoal;
-        await AwsFailures.Explain($"{goal.Names(slots)} could not be started", Rights, async () =>
+        await AwsFailures.Explain($"{goal.Names(slots)} could not be started", Permissions, async () =>
         {
-            var stuck = await AwaitFormerTasksAsync(slots);
+            var stuck = await AwaitPreviousTasksAsync(slots);
             await cluster.InterruptedReplacement.FinishAsync(run.Cancellation);
             var free = slots - stuck;
             if (!free.IsEmpty) run.Progress.Report(new(goal.Names(free), "starting"));
@@ -60,17 +60,17 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
     /// open.
     /// </summary>
     /// <returns>The slots whose task did not stop in time.</returns>
-    private async Task<SlotSet> AwaitFormerTasksAsync(SlotSet slots)
+    private async Task<SlotSet> AwaitPreviousTasksAsync(SlotSet slots)
     {
         var policy = RollPolicies.For(run.Settings);
         var what = $"the previous tasks of {cluster.PresentGoal.Names(slots)} to stop";
         var wait = new Wait(what, policy.StopTimeout + policy.StopGrace, policy.Poll.Longest, run.Context.Clock);
 
         var stuck = slots;
-        await wait.UntilAsync(HaveEndedAsync, run.Cancellation);
+        await wait.UntilAsync(HaveStoppedAsync, run.Cancellation);
         return stuck;
 
-        async Task<bool> HaveEndedAsync()
+        async Task<bool> HaveStoppedAsync()
         {
             var ecs = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation);
             stuck = slots.Where(slot => ecs.Slots[slot].LiveTasks > 0);
@@ -92,7 +92,7 @@ internal sealed class SlotPower(CommandRun run, ProvisionedCluster cluster)
         var wait = new Wait($"{goal.Names(slots)} to start", policy.JoinBudget, policy.Poll.Longest, run.Context.Clock);
 
         var missing = slots;
-        await foreach (var waited in wait.LooksAsync(run.Cancellation))
+        await foreach (var waited in wait.PollsAsync(run.Cancellation))
         {
             var ecs = await cluster.Site.Ecs.ReadAsync(goal, run.Cancellation);
             missing = slots.Where(slot => !IsUp(ecs.Slots[slot]));

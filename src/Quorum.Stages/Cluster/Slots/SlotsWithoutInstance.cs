@@ -30,7 +30,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         return halted with
         {
             Reason = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halted.Reason)),
-            WayOut = MissingInstance.WayOutOf(missing, halted.WayOut),
+            WayOut = MissingInstance.NextStepsOf(missing, halted.WayOut),
         };
     }
 
@@ -40,7 +40,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         if (missing.Count == 0) return halt;
 
         var message = string.Join(Environment.NewLine, MissingInstance.Describe(missing).Prepend(halt.Message));
-        return new(message, MissingInstance.WayOutOf(missing, halt.WayOut), halt);
+        return new(message, MissingInstance.NextStepsOf(missing, halt.WayOut), halt);
     }
 
     private async Task<IReadOnlyList<MissingInstance>> FindAsync(CancellationToken cancellation)
@@ -49,7 +49,7 @@ internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs in
         if (slots.Count == 0) return [];
 
         using var autoScaling = context.Aws.Signed(ScalingActivities.Service);
-        return await SideBySide.ReadAsync(
+        return await ConcurrentReads.ReadAsync(
             slots,
             slot => MissingInstance.ReadAsync(autoScaling, slot.Name, slot.AutoScalingGroup, cancellation),
             cancellation);

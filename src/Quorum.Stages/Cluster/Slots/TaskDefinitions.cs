@@ -73,8 +73,8 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
         if (TaskDefinitionContent.RestartOf(present) == restart) return revision;
 
         var newest = await cluster.FreshDefinitionAsync(present.Family, cancellation);
-        var isMade = newest is not null && TaskDefinitionContent.OnlyRestarts(present, newest);
-        if (isMade && TaskDefinitionContent.RestartOf(newest!) == restart) return newest!.TaskDefinitionArn;
+        var isRegistered = newest is not null && TaskDefinitionContent.OnlyRestarts(present, newest);
+        if (isRegistered && TaskDefinitionContent.RestartOf(newest!) == restart) return newest!.TaskDefinitionArn;
         if (!register) return $"{present.Family}:(a copy)";
 
         var labelled = new Revision(present).WithLabel(TaskDefinitionSpec.RestartLabel, restart);
@@ -97,8 +97,8 @@ public sealed class TaskDefinitions(IAmazonECS ecs, EcsClusterReader cluster)
 
     private async Task<string> SendAsync(RegisterTaskDefinitionRequest wanted, CancellationToken cancellation)
     {
-        var answer = await AwsFailures.Classify(
+        var response = await AwsFailures.Classify(
             $"ecs:RegisterTaskDefinition {wanted.Family}", () => ecs.RegisterTaskDefinitionAsync(wanted, cancellation), cancellation);
-        return answer.TaskDefinition.TaskDefinitionArn;
+        return response.TaskDefinition.TaskDefinitionArn;
     }
 }

@@ -27,7 +27,7 @@ internal static class PrivilegeCheck
             from name in JsonTree.Texts(role.Body["cluster"])
             select Judge(name, "cluster privilege", known.OfCluster, ClusterActions);
         var ofIndices =
-            from name in RoleReview.IndexRights(role.Body).SelectMany(rights => JsonTree.Texts(rights?["privileges"]))
+            from name in RoleReview.IndexPermissions(role.Body).SelectMany(entry => JsonTree.Texts(entry?["privileges"]))
             select Judge(name, "index privilege", known.OfIndices, IndexActions);
         return ofCluster.Concat(ofIndices).OfType<(Problem, bool)>();
 

@@ -20,16 +20,16 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     /// Fixes two unambiguous mistakes that Elasticsearch would reject: a single name instead of a list, and a duplicate privilege. A valid
     /// role is left unchanged, so that its hash still matches its receipt.
     /// </summary>
-    public static void Mend(JsonObject role)
+    public static void Normalize(JsonObject role)
     {
-        MakeLists(role, "cluster", "run_as");
+        WrapInLists(role, "cluster", "run_as");
         foreach (var entry in Entries(role, "remote_cluster").OfType<JsonObject>())
-            MakeLists(entry, "clusters", "privileges");
+            WrapInLists(entry, "clusters", "privileges");
 
-        foreach (var entry in IndexRights(role).OfType<JsonObject>())
+        foreach (var entry in IndexPermissions(role).OfType<JsonObject>())
         {
-            MakeLists(entry, "clusters", "privileges");
-            if (entry["field_security"] is JsonObject limits) MakeLists(limits, "grant", "except");
+            WrapInLists(entry, "clusters", "privileges");
+            if (entry["field_security"] is JsonObject limits) WrapInLists(limits, "grant", "except");
             if (entry["privileges"] is not JsonArray privileges) continue;
 
             var seen = new HashSet<string>();
@@ -38,7 +38,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     }
 
     /// <summary>Returns the role's entries for local and remote indices.</summary>
-    public static IEnumerable<JsonNode?> IndexRights(JsonNode role) =>
+    public static IEnumerable<JsonNode?> IndexPermissions(JsonNode role) =>
         Entries(role, "indices").Concat(Entries(role, "remote_indices"));
 
     public void Check(JsonNode role)
@@ -62,7 +62,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
     private static JsonArray Entries(JsonNode role, string name) => role[name] as JsonArray ?? [];
 
-    private static void MakeLists(JsonObject map, params string[] names)
+    private static void WrapInLists(JsonObject map, params string[] names)
     {
         foreach (var name in names.Where(map.ContainsKey))
         {

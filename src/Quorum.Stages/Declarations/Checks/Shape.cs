@@ -21,14 +21,14 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
         ["age"] = new("time span", "a value such as 30d", value => value is JsonValue && IsSpan(value)),
         ["time"] = new("time span", "a value such as 30d, in d, h, m or s", value => IsText(value) && IsSpan(value)),
         ["size"] = new("size", "a value such as 50gb", value => IsText(value) && EsValue.Bytes($"{value}") is not null),
-        ["whole"] = new("whole number", "a value such as 1000", value => IsWhole(value, long.MinValue, long.MaxValue)),
-        ["count"] = new("whole number of at least 1", "a value such as 1", value => IsWhole(value, 1, int.MaxValue)),
-        ["natural"] = new("whole number of at least 0", "a value such as 1", value => IsWhole(value, 0, int.MaxValue)),
-        ["limit"] = new("whole number of at least -1", "a value such as 2", value => IsWhole(value, -1, int.MaxValue)),
+        ["whole"] = new("whole number", "a value such as 1000", value => IsInteger(value, long.MinValue, long.MaxValue)),
+        ["count"] = new("whole number of at least 1", "a value such as 1", value => IsInteger(value, 1, int.MaxValue)),
+        ["natural"] = new("whole number of at least 0", "a value such as 1", value => IsInteger(value, 0, int.MaxValue)),
+        ["limit"] = new("whole number of at least -1", "a value such as 2", value => IsInteger(value, -1, int.MaxValue)),
     };
 
     /// <summary>Whether this type is a list or an object. An error message then shows the field's name instead of its value.</summary>
-    private bool HoldsOthers => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
+    private bool IsContainer => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
 
     public static Shape Named(string name) => ByName[name];
 
@@ -37,7 +37,7 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
     public Problem? ProblemWith(string field, JsonNode? value)
     {
         if (Fits(value)) return null;
-        if (HoldsOthers) return new($"{field} is not {Noun}", $"write {Example}");
+        if (IsContainer) return new($"{field} is not {Noun}", $"write {Example}");
         if (value is JsonValue && $"{value}".Length > 0) return new($"{value} is not a {Noun}", $"set {field} to {Example}");
 
         return new($"{field} needs a {Noun}", $"write {Example}");
@@ -49,7 +49,7 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
     private static bool IsSpan(JsonNode? value) => EsValue.Milliseconds($"{value}") is not null;
 
     // Elasticsearch accepts a number in quotes, and truncates decimals.
-    private static bool IsWhole(JsonNode? value, long least, long most)
+    private static bool IsInteger(JsonNode? value, long least, long most)
     {
         var number = value is JsonValue ? EsValue.Number($"{value}") : null;
         return number is not null && Math.Truncate(number.Value) >= least && Math.Truncate(number.Value) <= most;

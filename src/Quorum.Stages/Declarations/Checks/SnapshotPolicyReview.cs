@@ -9,9 +9,9 @@ namespace Quorum.Declarations.Checks;
 /// <summary>Checks a snapshot policy as Elasticsearch does. <see cref="Objections"/> checks its schedule.</summary>
 internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck fields, Version version)
 {
-    public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + Patience;
+    public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfter;
 
-    private const string Patience = "unhealthy_if_no_snapshot_within";
+    private const string UnhealthyAfter = "unhealthy_if_no_snapshot_within";
     private const string ForbiddenInNames = " \"*,/<>?\\|#";
 
     /// <summary>Elasticsearch adds the policy's name to the metadata, and allows 1024 bytes in all.</summary>
@@ -26,7 +26,8 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         if (policy["config"]?["metadata"] is { } metadata) CheckMetadata(metadata);
 
         // Elasticsearch ignores this field before version 9.
-        if (policy[Patience] is { } patience && version.Major >= 9) CheckPatience(patience, $"{policy["schedule"]}");
+        if (policy[UnhealthyAfter] is { } unhealthyAfter && version.Major >= 9)
+            CheckUnhealthyAfter(unhealthyAfter, $"{policy["schedule"]}");
     }
 
     private static Problem? NameProblem(string name)
@@ -81,14 +82,14 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
             file.Refuse(map, $"metadata has more than {MaxMetadataBytes} bytes", "shorten it");
     }
 
-    private void CheckPatience(JsonNode patience, string schedule)
+    private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
     {
-        var problem = Shape.Named("time").ProblemWith(Patience, patience);
+        var problem = Shape.Named("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
         var gap = new Cron(schedule).Gap;
-        if (problem is null && EsValue.Milliseconds($"{patience}") < gap?.TotalMilliseconds)
-            problem = new($"{Patience} is shorter than the time between two snapshots", "raise it");
+        if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < gap?.TotalMilliseconds)
+            problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", "raise it");
 
-        if (problem is not null) file.Refuse(patience, problem.What, problem.Remedy);
+        if (problem is not null) file.Refuse(unhealthyAfter, problem.What, problem.Remedy);
     }
 
     [GeneratedRegex(@"(?<!\\)\{(now|[0-9][^{}|]*\|\|)(([+-][0-9]*|/)[yMwdhHms])*(\{(?<format>[^{}]+)\})?\}")]

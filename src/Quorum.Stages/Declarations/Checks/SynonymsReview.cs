@@ -9,7 +9,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "synonyms_set[]! count:natural";
 
-    private const int Most = ElasticsearchClient.MostSynonyms;
+    private const int Most = ElasticsearchClient.MaxSynonyms;
 
     public void Check(JsonObject body)
     {

@@ -122,14 +122,14 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
 
     private Account WithRights(Account account, JsonNode word)
     {
-        if (!account.KeepsItsRights)
+        if (!account.KeepsItsPermissions)
         {
             file.Refuse(word, "the field rights is only for an application", "delete it, or add application: true");
             return account;
         }
 
         var rights = ApplicationRole.Parse($"{word}");
-        if (rights is not null) return account.WithRights(rights.Value);
+        if (rights is not null) return account.WithPermissions(rights.Value);
 
         file.Refuse(word, $"{word} is not a valid value for rights", $"write {ApplicationRole.Choices}");
         return account;

@@ -121,15 +121,15 @@ internal sealed class ClusterDeclarations(StageContext context)
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         await RequireAsync(cluster, cancellation);
-        var told = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
+        var messages = await Deployer.ApplyWhatNeedsNoRollAsync(cluster, progress, cancellation);
 
         var keys = await Deployer.AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
-        return [.. told, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
+        return [.. messages, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
     }
 
     /// <summary>Applies the folder, and then updates the permissions of all API keys. The caller must hold the cluster's lock.</summary>
     /// <returns>The roll's outcome, extended with the applied changes.</returns>
-    /// <exception cref="UndoneException">The folder was not applied, or the keys were not checked.</exception>
+    /// <exception cref="StepFailedException">The folder was not applied, or the keys were not checked.</exception>
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster,
         StageOutcome outcome,
@@ -137,10 +137,10 @@ internal sealed class ClusterDeclarations(StageContext context)
         CancellationToken cancellation)
     {
         var applying = Deployer.ApplyFolderAsync(cluster, outcome, progress, cancellation);
-        outcome = await UndoneException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
+        outcome = await StepFailedException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
 
         var aligning = Deployer.AlignKeysAsync(cluster, outcome, cancellation);
-        return await UndoneException.OnFailureAsync("the API keys are not checked", aligning);
+        return await StepFailedException.OnFailureAsync("the API keys are not checked", aligning);
     }
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>

@@ -27,8 +27,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var refusals = await TryOutAsync(cluster, set, content, cancellation);
         if (refusals.Count == 0) return;
 
-        var outlook = await Outlook.OfAsync(context, keepsImage: false, changed: [], cancellation);
-        refusals.RemoveAll(outlook.MayCure);
+        var outlook = await DeploymentForecast.OfAsync(context, keepsImage: false, changed: [], cancellation);
+        refusals.RemoveAll(outlook.MayFix);
         if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
     }
 
@@ -141,8 +141,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
     {
         (string What, IReadOnlyList<Change> Changes)[] parts = [("were applied without the roll", done), ("wait for the roll", waiting)];
-        var told = parts.Where(part => part.Changes.Count > 0);
-        return [.. told.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
+        var reported = parts.Where(part => part.Changes.Count > 0);
+        return [.. reported.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
     }
 
     private static async Task<List<string>> TryOutAsync(
@@ -150,7 +150,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     {
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);
         var superuser = await cluster.ClientAsync(ClusterUse.Admin, cancellation);
-        return await new Trial(deploy, superuser).RefusalsAsync(set, content, cancellation);
+        return await new WriteValidation(deploy, superuser).RefusalsAsync(set, content, cancellation);
     }
 
     /// <summary>Updates each API key so that it has the same permissions as its login.</summary>
@@ -170,10 +170,10 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         {
             await keys.AlignAllAsync(cancellation);
         }
-        catch (ElasticsearchException away) when (away.IsTemporary && !usesKeys)
+        catch (ElasticsearchException unreachable) when (unreachable.IsTemporary && !usesKeys)
         {
             // The superuser cannot log in while the bastion is down. That must not block a team that has no API keys from Quorum.
-            return outcome.Warn($"the API keys were not checked: {away.Message}");
+            return outcome.Warn($"the API keys were not checked: {unreachable.Message}");
         }
 
         return keys.AddTo(outcome);

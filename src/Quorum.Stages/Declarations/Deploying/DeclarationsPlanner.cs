@@ -120,8 +120,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (refusals.Count == 0) return [];
 
         var changed = declared.Where(definition => !content.Has(definition));
-        var outlook = await Outlook.OfAsync(cluster.Context, keepsImage, changed, cancellation);
-        var certain = refusals.FindAll(refusal => !outlook.MayCure(refusal));
+        var outlook = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
+        var certain = refusals.FindAll(refusal => !outlook.MayFix(refusal));
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
         return refusals.Select(refusal => Problem.Warning($"this deployment may fix this error from the running nodes: {refusal}"));

@@ -51,7 +51,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
             var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
             var rules = await AwsFailures.Explain(
                 "The security groups were not compared",
-                ForeignRules.Right,
+                ForeignRules.Permission,
                 () => ForeignRules.ReadAsync(context.Aws.Ec2, stack.Graph, cancellation));
             return report with { Changes = [.. rules.Dangers, .. report.Changes] };
         }

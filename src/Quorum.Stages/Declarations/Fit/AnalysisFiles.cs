@@ -57,7 +57,7 @@ internal static class AnalysisFiles
             ? $"correct the name, or add images/elasticsearch/{path}"
             : "put the file below images/elasticsearch/config, and write its path relative to that folder";
 
-        if (image.FilesAreAll)
+        if (image.IsFileListComplete)
             return new(setting.From, $"the image lacks {path}, which {setting.Name} refers to", remedy, IsRefused: true);
 
         var problem = $"{setting.Name} refers to {path}, which is not copied into the image from images/elasticsearch";

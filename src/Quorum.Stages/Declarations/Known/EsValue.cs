@@ -67,8 +67,8 @@ internal static partial class EsValue
         return isNumber && double.IsFinite(number) ? number : null;
     }
 
-    public static double? Whole(string text) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var whole) ? whole : null;
+    public static double? Integer(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var integer) ? integer : null;
 
     [GeneratedRegex(@"\A(0+|-0*1)\z")]
     private static partial Regex Unitless();

@@ -28,7 +28,7 @@ internal sealed class SettingForm(string[] line)
         "word" => OneOf(line[2..], value),
         "memory" => Unless((EsValue.Bytes(value) ?? EsValue.Percent(value)) is not null, "a size or a percentage"),
         "share" => Unless((EsValue.Share(value) ?? EsValue.Bytes(value)) is not null, "a percentage or a size"),
-        "whole" => InBounds(value, EsValue.Whole(value), "a whole number", bound => $"{bound:0}"),
+        "whole" => InBounds(value, EsValue.Integer(value), "a whole number", bound => $"{bound:0}"),
         "thousandths" => InBounds(value, EsValue.Number(value) * 1000, "a number", Thousandths),
         "time" => InBounds(value, EsValue.Milliseconds(value), "a time span such as 30s,", bound => $"{bound:0}ms"),
         "size" => InBounds(value, EsValue.Bytes(value), "a size such as 50mb,", bound => $"{bound:0}b"),

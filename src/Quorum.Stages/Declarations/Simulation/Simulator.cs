@@ -70,14 +70,15 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         CancellationToken cancellation)
     {
         var kind = definition.Id.Kind;
-        if (kind == Kind.Pipeline) return await AskAsync(kind, ForPipeline(definition, changed.Select(id => after[id])), cancellation);
-        if (kind == Kind.Component) return await AskAsync(Kind.Template, ForComponent(definition), cancellation);
+        if (kind == Kind.Pipeline)
+            return await SendSimulationAsync(kind, ForPipeline(definition, changed.Select(id => after[id])), cancellation);
+        if (kind == Kind.Component) return await SendSimulationAsync(Kind.Template, ForComponent(definition), cancellation);
         if (kind != Kind.Template) return null;
 
-        return await AskAsync(kind, ForTemplate(Composition.Inline(definition, changed, after)), cancellation);
+        return await SendSimulationAsync(kind, ForTemplate(Composition.Inline(definition, changed, after)), cancellation);
     }
 
-    private async Task<string?> AskAsync(Kind kind, JsonObject request, CancellationToken cancellation)
+    private async Task<string?> SendSimulationAsync(Kind kind, JsonObject request, CancellationToken cancellation)
     {
         try
         {

@@ -93,7 +93,7 @@ internal static class AllGuards
 
         foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || !guard.IsPartOfTheWork)))
         {
-            if (await AskAsync(guard, run with { Stage = stage }) is not { } problem) continue;
+            if (await EvaluateAsync(guard, run with { Stage = stage }) is not { } problem) continue;
             if (Problem.Refusal([problem]) is { } refusal) throw refusal;
 
             run.Warnings.Add(problem);
@@ -108,7 +108,7 @@ internal static class AllGuards
         {
             try
             {
-                problems.Add(await AskAsync(guard, run));
+                problems.Add(await EvaluateAsync(guard, run));
             }
             catch (StageException unread)
             {
@@ -128,11 +128,11 @@ internal static class AllGuards
            select problem.Remedy.Uses(guard.Consent) ? earlier.WithConsentInTheProfile(problem) : problem,
     ];
 
-    private static async Task<Problem?> AskAsync(Guard guard, GuardedRun run)
+    private static async Task<Problem?> EvaluateAsync(Guard guard, GuardedRun run)
     {
         try
         {
-            var problem = await guard.Ask(run);
+            var problem = await guard.Evaluate(run);
             if (problem is not null && run.IsPreview && guard.ProvisionMayRepair && await run.HasSomethingToProvisionAsync())
                 throw new NotCheckedException("a check fails now, but ProvisionInfra runs first and may repair that");
 

@@ -19,8 +19,8 @@ internal enum Before
 }
 
 /// <summary>A safety check that can refuse a deployment. <see cref="AllGuards"/> lists all guards.</summary>
-/// <param name="Ask">Reads the required data and evaluates it. Throws if the data cannot be read.</param>
-internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<Problem?>> Ask)
+/// <param name="Evaluate">Reads the required data and evaluates it. Throws if the data cannot be read.</param>
+internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<Problem?>> Evaluate)
 {
     /// <summary>The command-line option that overrides this guard, or null if the guard cannot be overridden.</summary>
     public string? Consent { get; init; }

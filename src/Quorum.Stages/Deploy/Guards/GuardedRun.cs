@@ -67,7 +67,7 @@ internal sealed record GuardedRun(
 
     public Task<StackPlan> StackPlanAsync() => Once(() => new StackUpdate(Context, Progress).PlanAsync(Cancellation));
 
-    public Task<RollPreview> RollAsync() => Once(() => RollPreview.MakeAsync(Context, Results.Cluster, Image, Cancellation));
+    public Task<RollPreview> RollAsync() => Once(() => RollPreview.CreateAsync(Context, Results.Cluster, Image, Cancellation));
 
     public Task<DeclaredPlan> DeclaredAsync() => Once(async () =>
     {

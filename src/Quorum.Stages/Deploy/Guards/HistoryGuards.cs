@@ -25,7 +25,7 @@ internal static class HistoryGuards
     public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
 
     public static async Task<Releases?> ReadReleaseAsync(GuardedRun run) =>
-        new(await run.Context.LookAtDeployedAsync(run.Cancellation), run.Settings);
+        new(await run.Context.ReadDeployedOrEmptyAsync(run.Cancellation), run.Settings);
 
     public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
@@ -47,7 +47,8 @@ internal static class HistoryGuards
         : Problem.Of(work.Unfinished.FirstOrDefault(BlocksAStage)?.MustWait());
 
     private static bool BlocksAStage(WorkRecord earlier) =>
-        new[] { Advice.ProvisionInfra, Advice.RollService }.Any(stage => AllWorks.Meet(stage, earlier) == Meeting.Waits);
+        new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
+            stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.Waits);
 
     internal sealed record Foreign(RemovalJudge Judge, List<ForeignChanges> Changes);
 

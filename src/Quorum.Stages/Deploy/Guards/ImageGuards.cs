@@ -19,7 +19,7 @@ internal static class ImageGuards
 
         try
         {
-            await kibana.LookAsync(run.Cancellation);
+            await kibana.FindInRegistryAsync(run.Cancellation);
         }
         catch (AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException" && run.Stage is not null)
         {
@@ -41,7 +41,7 @@ internal static class ImageGuards
         await run.RequireMoreThanThePlansRoleAsync();
         foreach (var (image, gate) in gates)
         {
-            var (tag, digest) = await image.LookAsync(run.Cancellation);
+            var (tag, digest) = await image.FindInRegistryAsync(run.Cancellation);
             if (digest is null) continue;
 
             var parts = ImagePart.Of(image.Settings, tag);

@@ -45,7 +45,7 @@ internal static class NodeGuards
     public static void Note(GuardedRun run, TaskConditions conditions) => run.Notes.Add(conditions.Require(run.Progress));
 
     public static async Task<DiagnosedProblem?> ReadWhyApartAsync(GuardedRun run) =>
-        await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyApartAsync(run.Use, run.Cancellation) : null;
+        await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.Use, run.Cancellation) : null;
 
     /// <summary>
     /// Refuses if slots have another cluster's data or the quorum is lost. A roll would restart slots that can never rejoin.
@@ -54,7 +54,7 @@ internal static class NodeGuards
         problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? Untouched(problem) : null;
 
     public static async Task<DiagnosedProblem?> ReadWhyRedAsync(GuardedRun run) =>
-        await AnsweringAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
+        await RespondingClusterAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
 
     /// <summary>
     /// Refuses if the security index is lost. No user could be checked or created, and the cluster would never turn green.
@@ -66,16 +66,16 @@ internal static class NodeGuards
         if (run.IsPreview && !run.Settings.Kibana) return;
         if (await run.ClusterAsync() is not { } cluster) return;
         if (run.IsPreview && cluster.Kibana is null) throw new NotCheckedException("ProvisionInfra must create Kibana's resources first");
-        if (cluster.Kibana is not { } kibana || await AnsweringAsync(run) is null) return;
+        if (cluster.Kibana is not { } kibana || await RespondingClusterAsync(run) is null) return;
 
         await run.RequireMoreThanThePlansRoleAsync();
-        await kibana.RequireWayAsync(run.Cancellation);
+        await kibana.RequirePrerequisitesAsync(run.Cancellation);
     }
 
     public static async Task RequireDefinitionsAsync(GuardedRun run)
     {
         if (run.IsPreview) await run.DeclaredAsync();
-        else if (await AnsweringAsync(run) is { } cluster) await run.Declarations.RequireAsync(cluster, run.Cancellation);
+        else if (await RespondingClusterAsync(run) is { } cluster) await run.Declarations.RequireAsync(cluster, run.Cancellation);
     }
 
     public static async Task<RollPreview?> ReadRollAsync(GuardedRun run)
@@ -96,12 +96,12 @@ internal static class NodeGuards
     }
 
     private static async Task<string?> ImageInTheRegistryAsync(GuardedRun run) =>
-        await run.Image.LookAsync(run.Cancellation) is (_, { } digest) ? $"{run.Settings.RepositoryName}@{digest}" : null;
+        await run.Image.FindInRegistryAsync(run.Cancellation) is (_, { } digest) ? $"{run.Settings.RepositoryName}@{digest}" : null;
 
     /// <summary>
     /// Returns the cluster, or null if it does not respond. Checks are skipped in that case, because the roll may repair the cluster.
     /// </summary>
-    private static async Task<ProvisionedCluster?> AnsweringAsync(GuardedRun run) =>
+    private static async Task<ProvisionedCluster?> RespondingClusterAsync(GuardedRun run) =>
         await run.ClusterAsync() is { } cluster && await cluster.WhyAwayAsync(run.Use, run.Cancellation) is null ? cluster : null;
 
     private static Problem? Untouched(DiagnosedProblem problem) => Problem.Of(

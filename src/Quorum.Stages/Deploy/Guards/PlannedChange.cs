@@ -72,7 +72,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
             .Where(problem => problem.NeverStarts)
             .Select(problem => new Finding(AllRules.UpgradePath.Name, $"{running} → {wanted}: {problem.Text}", problem.WayOut))
             .ToList();
-        return findings is [] ? null : ShapeChange.Refusal(RollPreview.NoRollTakesIt, findings);
+        return findings is [] ? null : ShapeChange.Refusal(RollPreview.ImpossibleVersionChange, findings);
     }
 
     /// <summary>Runs ProvisionInfra's checks in the same order, so that the advice never suggests an option that would not help.</summary>

@@ -31,7 +31,7 @@ internal static class SecretGuards
             return new(
                 $"The infrastructure was not changed: SSM is missing {Words.List(keys.Select(key => key.Parameter))}, "
                     + "and a new key cannot decrypt data that was encrypted with the lost key.",
-                LostKey.WaysOut(keys));
+                LostKey.NextSteps(keys));
         }
 
         if (loss.WithoutSigner is []) return null;
@@ -64,7 +64,7 @@ internal static class SecretGuards
     /// Reads the certificates' expiry dates. If a real run skipped ProvisionInfra, this also corrects the recorded dates, as that stage
     /// would have.
     /// </summary>
-    public static async Task<CertificateLives?> ReadLivesAsync(GuardedRun run)
+    public static async Task<CertificateDates?> ReadLivesAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
 
@@ -73,7 +73,7 @@ internal static class SecretGuards
             : await cluster.Renewal(run.Progress).CorrectDatesAsync(run.Cancellation);
     }
 
-    public static Problem? Judge(CertificateLives lives) => Problem.Of(lives.Refusal());
+    public static Problem? Judge(CertificateDates lives) => Problem.Of(lives.Refusal());
 
     /// <param name="WithoutSigner">The lost certificates that cannot be reissued because the CA's key is missing.</param>
     internal sealed record Loss(QuorumSettings Settings, LostParameters Lost, List<string> WithoutSigner);

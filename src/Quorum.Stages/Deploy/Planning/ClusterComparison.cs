@@ -35,7 +35,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var problems = await AllGuards.ProblemsAsync(guarded);
         var stack = await UnlessRefusedAsync(guarded.StackPlanAsync());
 
-        var (tag, digest) = await checkout.Image.LookAsync(cancellation);
+        var (tag, digest) = await checkout.Image.FindInRegistryAsync(cancellation);
         var image = digest is null
             ? $"build and push {checkout.Image.Name(tag)}"
             : $"nothing to build or push: {checkout.Image.Name(tag)} is in the registry";
@@ -48,8 +48,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ? await new Removals(context).OfDefinitionsAsync(roll.Cluster, cancellation)
             : null;
         var next = await NextDeployment.ReadAsync(context, tag, cancellation);
-        var endings = await PlannedEndings.ReadAsync(context, roll.Cluster, cancellation);
-        string[] warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. endings.Warnings];
+        var expiries = await PlannedExpiries.ReadAsync(context, roll.Cluster, cancellation);
+        string[] warnings = [.. new[] { roll.Held }.OfType<string>(), .. next.Warnings, .. stack?.Warnings ?? [], .. expiries.Warnings];
 
         return new(infra, image, infra.Render(DiffOf(infra, stack)), checklist + roll.Text, declared.Text)
         {
@@ -65,8 +65,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
-            WayBack = await guard.WayBackAsync(cancellation),
-            Others = [.. endings.Effects(changesFolder: declared.Changes)],
+            WayBack = await guard.DescribeRevertAsync(cancellation),
+            Others = [.. expiries.Effects(changesFolder: declared.Changes)],
             Differences = next.Changes(),
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
             Basis = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
@@ -94,7 +94,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         var infra = await InfraPlan.MakeAsync(KeptGroups.AddFromState(kept, stack), cancellation);
         if (present is not null && kept.Infra.Kept.Leaving.Length > 0)
             infra = infra with { Billed = await DrainedAsync(present) };
-        return await checkout.PricedAsync(infra, whyNotAsk: null, cancellation);
+        return await checkout.PricedAsync(infra, whyNotQuery: null, cancellation);
     }
 
     /// <summary>

@@ -17,12 +17,12 @@ internal sealed class DeploymentPlanner(StageContext context)
     private QuorumSettings Settings => context.Settings;
 
     /// <param name="since">The file of an earlier plan to compare with. Null compares with the cluster.</param>
-    public async Task<DeploymentPlan> MakeAsync(string? since, CancellationToken cancellation)
+    public async Task<DeploymentPlan> CreateAsync(string? since, CancellationToken cancellation)
     {
         var facts = await ReadAsync(since, cancellation);
         var kept = await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), facts.Infra, cancellation);
         var effects = EffectsOf(facts);
-        string[] goesBack = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
+        string[] revertWarnings = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
         var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
 
         // Report unused overrides only if nothing was refused. A refusal skips later checks, which might have used them.
@@ -36,7 +36,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Kibana = facts.Kibana,
             Refusal = refusal,
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
-            Warnings = [.. goesBack, .. warnings, .. ofTheProfile, .. unused],
+            Warnings = [.. revertWarnings, .. warnings, .. ofTheProfile, .. unused],
             Basis = facts.Basis,
             Differences = facts.Differences,
         };

@@ -19,7 +19,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
 
     protected override async Task ShowAsync(CommandRun run)
     {
-        var plan = await new DeploymentPlanner(run.Context).MakeAsync(Since, run.Cancellation);
+        var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
         run.Output.Say(text.ForTerminal());

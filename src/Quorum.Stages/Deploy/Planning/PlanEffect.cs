@@ -57,7 +57,7 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {
         var losses = removals.Where(removal => removal.Verb is not (Removal.OfSlot or "remove Kibana"))
-            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.OfEndedLogin);
+            .Where(removal => !removal.IsOfAccess || removal.Verb == Removal.OfDisabledLogin);
         return Removal.Lines(losses.OrderByDescending(removal => removal.IsCut)) switch
         {
             [] => [],

@@ -37,7 +37,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
 
     public IReadOnlyList<Removal> Removals { get; init; } = [];
 
-    /// <inheritdoc cref="RemovalGuard.WayBackAsync"/>
+    /// <inheritdoc cref="RemovalGuard.DescribeRevertAsync"/>
     public string? WayBack { get; init; }
 
     /// <summary>Additional effects that depend on the kind of comparison, such as replaced API keys or a new Quorum release.</summary>

@@ -37,9 +37,9 @@ internal sealed class PlannedCheckout(StageContext context)
             Manifest = new(context.Wanted.Whole.ToStored()),
         };
 
-    public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotAsk, CancellationToken cancellation)
+    public async Task<InfraPlan> PricedAsync(InfraPlan infra, string? whyNotQuery, CancellationToken cancellation)
     {
-        var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotAsk);
+        var prices = await Prices.ForAsync(Settings, context.Clock, infra.Products, cancellation, whyNotQuery);
         return infra with { Prices = prices };
     }
 

@@ -24,7 +24,7 @@ namespace Quorum.Deploy.Planning;
 /// <param name="Refusal">Why the cluster cannot be changed to the declared slots.</param>
 internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? Cluster, StageException? Refusal = null)
 {
-    public const string NoRollTakesIt = "A roll cannot make this version change, even with --allow-versions";
+    public const string ImpossibleVersionChange = "A roll cannot make this version change, even with --allow-versions";
 
     /// <summary>A placeholder for the image digest, which is known only after the push. The roll's order does not depend on it.</summary>
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
@@ -53,10 +53,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
     /// <summary>Creates the preview. It logs in as the smoke test's user and only reads, so a plan needs only read permissions.</summary>
     /// <param name="cluster">Null unless the run has already found the cluster.</param>
-    public static async Task<RollPreview> MakeAsync(
+    public static async Task<RollPreview> CreateAsync(
         StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
     {
-        var (tag, digest) = await build.LookAsync(cancellation);
+        var (tag, digest) = await build.FindInRegistryAsync(cancellation);
         var image = new PushedImage(await RepositoryUriAsync(context, cancellation), tag, digest ?? UnknownDigest);
         try
         {
@@ -90,13 +90,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     }
 
     private static async Task<RollPreview> HeldByAsync(
-        StandingRollback rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
+        RollbackInEffect rollback, StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var renews = lives is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
         var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
-        var goingBack = await rollback.SlotsLeftAsync(cancellation);
+        var rollingBack = await rollback.SlotsLeftAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
         var forTheKeystore = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
@@ -108,7 +108,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         {
             Restarts =
             [
-                .. SlotNote.Each(goingBack, "to finish the rollback"),
+                .. SlotNote.Each(rollingBack, "to finish the rollback"),
                 .. SlotNote.Each(renews ? present : [], ForTheRenewal),
                 .. SlotNote.Each(secrets.Select(slot => slot.Key), forTheKeystore),
             ],
@@ -147,7 +147,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         if (roll?.Refusal is { } unfit)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
-        refusal ??= AllowedInVain(context, roll);
+        refusal ??= UpgradePathRefusal(context, roll);
         refusal ??= await SecondVolumeAsync(context, types.Select(slot => slot.Name), cancellation);
 
         var rolls = changes.Count > 0 || roll is { NothingToDo: false } || lives is { IsCaDue: true };
@@ -182,15 +182,15 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     }
 
     private static Task<StageException?> SecondVolumeAsync(StageContext context, IEnumerable<string> slots, CancellationToken stop) =>
-        new SecondVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
+        new DuplicateVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
 
     /// <summary>Refuses a version change that AllowVersions permits but that the roll's upgrade rule would still reject.</summary>
-    private static StageException? AllowedInVain(StageContext context, RollPlan? roll)
+    private static StageException? UpgradePathRefusal(StageContext context, RollPlan? roll)
     {
         if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
 
         var path = roll.Steps.Select(step => step.Blocked).FirstOrDefault(rule => rule?.Name == AllRules.UpgradePath.Name);
-        return path is null ? null : ShapeChange.Refusal(NoRollTakesIt, [path]);
+        return path is null ? null : ShapeChange.Refusal(ImpossibleVersionChange, [path]);
     }
 
     /// <summary>
@@ -245,12 +245,12 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .SelectMany(step => step.Slots)
             .ToList();
         var members = goal.Slots.Concat(cluster.PresentGoal.Slots.Where(slot => running.Contains(slot.Name)));
-        var whole = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
-        var seen = await cluster.ObserveAsync(whole, ClusterUse.Smoke, cancellation);
+        var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
+        var seen = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
         // Ignore the exclusions that reshaping has set, as a real deployment does, so that they do not block the roll.
-        var unmarked = seen with { Cluster = new Marks(seen.Cluster, whole).Hidden(running) };
-        return Planner.PlanRoll(unmarked, whole, RollPolicies.For(context.Settings));
+        var unmarked = seen with { Cluster = new Marks(seen.Cluster, completeGoal).Hidden(running) };
+        return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 
     /// <summary>Returns the slots that are not reshaped, as the settings declare them.</summary>
@@ -300,10 +300,10 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var name = context.Settings.RepositoryName;
         try
         {
-            var answer = await context.Aws.Ecr.DescribeRepositoriesAsync(
+            var response = await context.Aws.Ecr.DescribeRepositoriesAsync(
                 new DescribeRepositoriesRequest { RepositoryNames = [name] },
                 cancellation);
-            return answer.Repositories[0].RepositoryUri;
+            return response.Repositories[0].RepositoryUri;
         }
         catch (RepositoryNotFoundException)
         {

@@ -46,7 +46,7 @@ internal sealed class KnownSettings
     /// Returns true if the name is accepted only because it matches a pattern for X-Pack or module settings. The spelling of such a name
     /// cannot be checked.
     /// </summary>
-    public bool TakesOnTrust(string name) => Has(name) && !Matches(_names, name);
+    public bool AcceptsUnchecked(string name) => Has(name) && !Matches(_names, name);
 
     /// <summary>
     /// Returns true if an unknown setting could be valid in another version: its first segment is known, and it is neither a removed

@@ -28,7 +28,7 @@ internal static class LoginSettings
             if (refusal is not null)
                 findings.Refuse(setting.File, setting.Line, $"{setting.Name} {refusal.What}", refusal.Remedy);
 
-            var doubt = Doubt(setting);
+            var doubt = WarningFor(setting);
             if (doubt is not null)
                 findings.Warn(setting.File, setting.Line, $"{setting.Name} {doubt.What}", doubt.Remedy);
         }
@@ -56,7 +56,7 @@ internal static class LoginSettings
         };
     }
 
-    private static Problem? Doubt(SettingInForce setting) => setting.PartsBelow(Security) switch
+    private static Problem? WarningFor(SettingInForce setting) => setting.PartsBelow(Security) switch
     {
         ["authc", "api_key", "enabled"] when setting.IsOff =>
             new("locks out every client that uses an API key, including Kibana's rules", "delete it, unless nothing uses API keys"),

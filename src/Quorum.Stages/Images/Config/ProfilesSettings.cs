@@ -18,7 +18,7 @@ internal static partial class ProfilesSettings
         string.IsNullOrEmpty(settings.ElasticsearchYml) ? SettingsFile.Path : settings.ElasticsearchYml;
 
     /// <summary>Whether the path is named like <c>elasticsearch.staging.yml</c>.</summary>
-    public static bool IsOne(string path) => Name().IsMatch(path);
+    public static bool IsProfileFile(string path) => Name().IsMatch(path);
 
     /// <summary>Replaces the content of <c>config/elasticsearch.yml</c> in the build context with the profile's settings file.</summary>
     public static BuildContext Apply(BuildContext context, QuorumSettings settings, Findings findings)
@@ -27,7 +27,7 @@ internal static partial class ProfilesSettings
         if (path == SettingsFile.Path) return context;
 
         var file = Path.Combine(settings.ImageFolder, path);
-        if (!IsOne(path) || !File.Exists(file))
+        if (!IsProfileFile(path) || !File.Exists(file))
         {
             Remedy remedy = $"put a file such as elasticsearch.staging.yml beside the Dockerfile: {Advice.Docs("settings-per-profile")}";
             findings.Refuse(path, null, $"{Parameter} must name a file elasticsearch.NAME.yml in this folder", remedy);

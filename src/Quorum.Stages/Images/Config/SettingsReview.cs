@@ -20,8 +20,8 @@ internal sealed partial class SettingsReview(
         var kept = new List<Setting>();
         foreach (var parts in settings.GroupBy(setting => ListIndex().Replace(setting.Name, "")))
         {
-            var whole = parts.First() with { Name = parts.Key, Values = [.. parts.SelectMany(part => part.Values)] };
-            if (Keeps(whole)) kept.AddRange(parts);
+            var combined = parts.First() with { Name = parts.Key, Values = [.. parts.SelectMany(part => part.Values)] };
+            if (Keeps(combined)) kept.AddRange(parts);
         }
 
         return kept;
@@ -59,7 +59,7 @@ internal sealed partial class SettingsReview(
     private Objection? AgainstLogFolder(Setting setting)
     {
         if (!stockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
-        if (!RootsFolder().IsMatch(folder)) return null;
+        if (!RootOwnedFolder().IsMatch(folder)) return null;
 
         return new(
             Treatment.Refused,
@@ -116,7 +116,7 @@ internal sealed partial class SettingsReview(
     private static partial Regex ListIndex();
 
     [GeneratedRegex(@"^/(?!(usr/share/elasticsearch|tmp|var/tmp|dev/shm)(/|\z))")]
-    private static partial Regex RootsFolder();
+    private static partial Regex RootOwnedFolder();
 
     [GeneratedRegex(@"^[“„‘]|[\p{Cf}\p{Z}-[ ]]")]
     private static partial Regex Pasted();

@@ -45,11 +45,11 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         var types = EnabledTypes(given);
         if (types.Contains("basic") || types.Contains("token")) return;
 
-        var whole = given[0] with { Name = Providers };
+        var providersSetting = given[0] with { Name = Providers };
         const string problem = "has no provider for passwords, so the users that Quorum creates get no login form";
         Remedy remedy = $"add an enabled password provider, such as {Providers}.basic.passwords.order: 100";
-        if (types.Contains("anonymous")) findings.Warn(whole.File, whole.Line, $"{Providers} {problem}", remedy);
-        else RefuseWithoutHttps(whole, problem, remedy);
+        if (types.Contains("anonymous")) findings.Warn(providersSetting.File, providersSetting.Line, $"{Providers} {problem}", remedy);
+        else RefuseWithoutHttps(providersSetting, problem, remedy);
     }
 
     private static List<string> EnabledTypes(List<SettingInForce> given)
@@ -74,8 +74,8 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
             return;
         }
 
-        Remedy orSaySo = $"if users connect through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
-        Refuse(setting, what, $"{remedy}; or {orSaySo}");
+        Remedy declareHttps = $"if users connect through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
+        Refuse(setting, what, $"{remedy}; or {declareHttps}");
     }
 
     private void Refuse(SettingInForce setting, string what, Remedy remedy) =>

@@ -16,7 +16,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     private const string Nodes = "Quorum connects Kibana to this cluster's nodes, using a service token and the nodes' CA certificates";
 
     /// <summary>The settings that a team cannot choose, each with the reason.</summary>
-    private static readonly Dictionary<string, string> Quorums = new()
+    private static readonly Dictionary<string, string> Reserved = new()
     {
         ["server.host"] = Port,
         ["server.port"] = Port,
@@ -31,8 +31,8 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     };
 
     /// <returns>Null when the team may choose the setting.</returns>
-    public static string? WhyQuorums(string setting) =>
-        Quorums.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
+    public static string? WhyReserved(string setting) =>
+        Reserved.FirstOrDefault(each => $"{setting}.".StartsWith($"{each.Key}.", StringComparison.Ordinal)).Value;
 
     /// <param name="options">A line of Node.js options. Comments in it are ignored.</param>
     public void CheckHeap(string file, int line, string options)
@@ -51,7 +51,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     public void Check(TextFile file)
     {
         var settings = SettingsFile.Read(file, findings, ImageKind.Kibana);
-        foreach (var setting in settings.Where(setting => WhyQuorums(setting.Name) is null))
+        foreach (var setting in settings.Where(setting => WhyReserved(setting.Name) is null))
             CheckValues(file.Path, setting);
         SecretSettings.CheckComments(ImageKind.Kibana, file, findings);
 
@@ -67,7 +67,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
     // Elastic's start script also reads settings from environment variables: SERVER_PORT sets server.port, for example.
     private static string? SettingOf(string variable)
     {
-        var names = Quorums.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
+        var names = Reserved.Keys.Concat(KibanaLogin.Names).Concat(RemovedSettings.Names);
         return names.FirstOrDefault(name => name.Replace('.', '_').ToUpperInvariant() == variable);
     }
 
@@ -100,7 +100,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
     private void CheckName(SettingInForce setting)
     {
-        var reason = WhyQuorums(setting.Name);
+        var reason = WhyReserved(setting.Name);
         if (reason is not null)
             findings.Refuse(setting.File, setting.Line, $"{setting.Name} cannot be set: {reason}", "delete it");
 

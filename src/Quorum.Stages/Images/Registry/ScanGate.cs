@@ -61,7 +61,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
     {
         (int Count, DateTimeOffset Since)? seen = null;
         var status = ScanStatus.PENDING;
-        await foreach (var waited in new Wait("ECR's scan of the image", Limit, Poll, clock).LooksAsync(cancellation))
+        await foreach (var waited in new Wait("ECR's scan of the image", Limit, Poll, clock).PollsAsync(cancellation))
         {
             var (scan, findings, isBasic) = await FindingsAsync(repository, digest, cancellation);
             if (scan is null && (!justPushed || waited >= StartLimit)) return "not scanned: the registry has no scan of this image";

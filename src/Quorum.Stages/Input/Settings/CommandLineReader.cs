@@ -29,7 +29,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     }
 
     /// <summary>The positional parameter of the most recent target, if that parameter has no value yet.</summary>
-    private BuildParameter? Awaited
+    private BuildParameter? PendingPositional
     {
         get
         {
@@ -65,7 +65,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     private void ReadWord(string word)
     {
         if (IsOption(word)) ReadOption(word is "-h" or "-?" ? "--help" : word);
-        else if (Awaited is { } parameter) _values.Add(new(parameter, [word], InputPlace.CommandLine));
+        else if (PendingPositional is { } parameter) _values.Add(new(parameter, [word], InputPlace.CommandLine));
         else ReadTarget(word);
     }
 
@@ -169,7 +169,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     };
 
     private bool IsValueOfSwitch(string word) =>
-        TypedText.Truth(word) is not null || (!IsTarget(word) && Awaited is null);
+        TypedText.ParseBoolean(word) is not null || (!IsTarget(word) && PendingPositional is null);
 
     private bool ContinuesList(string word)
     {

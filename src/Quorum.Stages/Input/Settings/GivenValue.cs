@@ -50,7 +50,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
                select Parameter.Problem(item, right, Place);
     }
 
-    private static string AsTrueOrFalse(string word) => TypedText.Truth(word) switch
+    private static string AsTrueOrFalse(string word) => TypedText.ParseBoolean(word) switch
     {
         true => "true",
         false => "false",
@@ -65,7 +65,7 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
         switch (Parameter.Kind)
         {
             case ParameterKind.Switch:
-                var isTruth = TypedText.Truth(item) is not null;
+                var isTruth = TypedText.ParseBoolean(item) is not null;
                 return isTruth ? null : "expected true or false (yes, on, 1 and no, off, 0 work too)";
             case ParameterKind.Names when NamesTargets:
                 return build.Targets.Contains(item) ? null : build.NoTarget(item);

@@ -136,12 +136,12 @@ public static partial class InfraOptions
         settings with { Provision = settings.Provision with { Allow = TypedText.Items(names) } };
 
     private static QuorumSettings? SetRefresh(QuorumSettings settings, string value) =>
-        TypedText.Truth(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
+        TypedText.ParseBoolean(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
 
     /// <summary>Returns the value in the form that the infrastructure reads.</summary>
     private static string Normalized(InfraConfigKey key, string value)
     {
-        if (key.Property.PropertyType == typeof(bool) && TypedText.Truth(value) is { } truth) return truth ? "true" : "false";
+        if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } truth) return truth ? "true" : "false";
         if (!IsList(key.Name)) return value;
 
         var items = key.Option.SeparatingPlus is { } plus

@@ -118,7 +118,7 @@ public static partial class ParameterSchema
             keys[key.Name] = key.Name switch
             {
                 nameof(NodeGroup.Roles) => Names([.. NodeRole.All, SlotSpec.CoordinatingOnly]),
-                nameof(NodeGroup.Heap) => Matching(Whole(NodeGroup.HeapPattern), "string", "null"),
+                nameof(NodeGroup.Heap) => Matching(Anchored(NodeGroup.HeapPattern), "string", "null"),
                 nameof(NodeGroup.Attributes) => new() { ["type"] = Array("object", "null") },
                 nameof(NodeGroup.LoadBalancer) => Matching(AnyCase("true|false"), "boolean", "string", "null"),
                 _ => Value(key.Name, ValueForm.Of(key)),
@@ -155,7 +155,7 @@ public static partial class ParameterSchema
         if (form.Range is { } range) return Between(range.Min, range.Max);
 
         if (form.Type == typeof(int) || form.Type == typeof(long))
-            return Matching(Whole("-?[0-9]+"), "integer", "string", "null");
+            return Matching(Anchored("-?[0-9]+"), "integer", "string", "null");
 
         if (form.Type == typeof(bool))
             return Matching(AnyCase("true|false|yes|no|on|off|1|0"), "boolean", "string", "integer", "null");
@@ -171,7 +171,7 @@ public static partial class ParameterSchema
         ["type"] = Array("integer", "string", "null"),
         ["minimum"] = min,
         ["maximum"] = max,
-        ["pattern"] = Whole("[0-9]+"),
+        ["pattern"] = Anchored("[0-9]+"),
     };
 
     /// <summary>
@@ -184,17 +184,17 @@ public static partial class ParameterSchema
         var offered = new JsonObject { ["enum"] = new JsonArray([.. values]) };
 
         var any = string.Join('|', choices.Select(Regex.Escape));
-        var pattern = type == typeof(string) ? Whole(any) : AnyCase(any);
+        var pattern = type == typeof(string) ? Anchored(any) : AnyCase(any);
         return new() { ["anyOf"] = new JsonArray(offered, Matching(pattern, "string", "null")) };
     }
 
     private static JsonObject Matching(string pattern, params IEnumerable<string> types) =>
         new() { ["type"] = Array(types), ["pattern"] = pattern };
 
-    private static string Whole(string pattern) => $@"^\s*({pattern})\s*$";
+    private static string Anchored(string pattern) => $@"^\s*({pattern})\s*$";
 
     // JSON Schema patterns have no case-insensitive flag.
-    private static string AnyCase(string words) => Whole(string.Concat(words.Select(BothCases)));
+    private static string AnyCase(string words) => Anchored(string.Concat(words.Select(BothCases)));
 
     private static string BothCases(char ch) =>
         char.IsLetter(ch) ? $"[{char.ToUpperInvariant(ch)}{char.ToLowerInvariant(ch)}]" : $"{ch}";

@@ -40,7 +40,7 @@ public static class SettingsReader
         // are exceptions, because they contain many values.
         foreach (var problem in SettingsValidator.Problems(settings))
             if (problem.Parameter is InfraOptions.Parameter or nameof(settings.NodeGroups)
-                || problems.All(told => told.Parameter != problem.Parameter))
+                || problems.All(reported => reported.Parameter != problem.Parameter))
                 problems.Add(problem);
         problems.AddRange(check?.Invoke(settings) ?? []);
         return problems.Count == 0 ? settings : throw new InputException(problems);

@@ -48,7 +48,7 @@ public static class TypedText
     }
 
     /// <returns>The Boolean value, or null if the text is not a known spelling of true or false.</returns>
-    internal static bool? Truth(string text) => text.ToLowerInvariant() switch
+    internal static bool? ParseBoolean(string text) => text.ToLowerInvariant() switch
     {
         "true" or "yes" or "on" or "1" => true,
         "false" or "no" or "off" or "0" => false,

@@ -31,7 +31,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var back = await ReadAsync(run, cluster);
 
         // Print this advice before the roll, because a wrong secure setting may stop a node from starting and halt the roll.
-        foreach (var line in back.CopyingBack) run.Output.Say($"Secure settings keep their current values; {line}");
+        foreach (var line in back.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
 
         var (outcome, rolled) = await back.RunAsync(run, Name, EcsAlone);
         run.Results.Keep(rolled);
@@ -66,13 +66,13 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         return WithSecrets(StageOutcome.Planned(Name, $"would roll back {back.Subject}: {text}"), back);
     }
 
-    private static async Task<TakingBack> ReadAsync(CommandRun run, ProvisionedCluster cluster)
+    private static async Task<RollbackRun> ReadAsync(CommandRun run, ProvisionedCluster cluster)
     {
         if ((await cluster.Certificates.ReadAsync(run.Cancellation))?.Refusal() is { } expired) throw expired;
 
-        return await TakingBack.ReadAsync(cluster, run.Cancellation);
+        return await RollbackRun.ReadAsync(cluster, run.Cancellation);
     }
 
-    private static StageOutcome WithSecrets(StageOutcome outcome, TakingBack back) =>
-        outcome.Warn(back.Warnings).Advising(back.CopyingBack);
+    private static StageOutcome WithSecrets(StageOutcome outcome, RollbackRun back) =>
+        outcome.Warn(back.Warnings).Advising(back.RestoreSecretsAdvice);
 }

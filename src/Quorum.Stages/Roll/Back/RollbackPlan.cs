@@ -19,7 +19,7 @@ internal sealed class RollbackPlan
     public required RollbackPoint Point { get; init; }
 
     /// <summary>The revisions of <see cref="Point"/> that still exist.</summary>
-    public required IReadOnlyDictionary<string, Revision> Former { get; init; }
+    public required IReadOnlyDictionary<string, Revision> Previous { get; init; }
 
     public required IReadOnlyDictionary<string, Revision> Present { get; init; }
 
@@ -34,21 +34,21 @@ internal sealed class RollbackPlan
     public required TlsState? Tls { get; init; }
 
     /// <summary>The platforms that the previous image was built for, if the deployment history records them.</summary>
-    public required string? FormerPlatforms { get; init; }
+    public required string? PreviousPlatforms { get; init; }
 
     public required bool AllowsDowngrade { get; init; }
 
     /// <summary>The secure settings that the rejected deployment added. The previous image might not start with them.</summary>
     public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Point.Secrets)
-        .ExceptBy(SecretsOf(Former).Keys, secret => secret.Key)
+        .ExceptBy(SecretsOf(Previous).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
         .ToDictionary();
 
     /// <summary>The previous version of each secure setting that has a newer value now.</summary>
     public Dictionary<string, long> ChangedSecrets =>
-        SecretsOf(Former).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
+        SecretsOf(Previous).Where(secret => StoredSecrets.GetValueOrDefault(secret.Key) > secret.Value).ToDictionary();
 
-    public List<string> RemovedSecrets => [.. SecretsOf(Former).Keys.Except(StoredSecrets.Keys)];
+    public List<string> RemovedSecrets => [.. SecretsOf(Previous).Keys.Except(StoredSecrets.Keys)];
 
     /// <returns>The revision for each slot. A slot that must stay on a newer version is left out.</returns>
     /// <exception cref="StageException">A slot cannot be rolled back.</exception>
@@ -57,7 +57,7 @@ internal sealed class RollbackPlan
         var targets = new Dictionary<string, Revision>();
         foreach (var slot in Infra.Slots)
         {
-            if (FormerOf(slot) is { } former && TargetOf(slot, former) is { } target) targets[slot.Name] = target;
+            if (PreviousOf(slot) is { } previous && TargetOf(slot, previous) is { } target) targets[slot.Name] = target;
         }
 
         return targets;
@@ -69,51 +69,51 @@ internal sealed class RollbackPlan
     /// <summary>
     /// Returns the slot's previous revision. For a slot that was added after the rollback point, it is derived from another slot's.
     /// </summary>
-    private Revision? FormerOf(SlotOutputs slot)
+    private Revision? PreviousOf(SlotOutputs slot)
     {
-        if (Former.TryGetValue(slot.Name, out var former)) return former;
+        if (Previous.TryGetValue(slot.Name, out var previous)) return previous;
         if (Point.Revisions.TryGetValue(slot.Name, out var arn))
             throw new StageException($"The previous task definition {arn} does not exist any more", DeployItAgain);
 
-        var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Former.ContainsKey(each.Name));
-        var other = sibling is null ? Former.Values.FirstOrDefault() : Former[sibling.Name];
+        var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Previous.ContainsKey(each.Name));
+        var other = sibling is null ? Previous.Values.FirstOrDefault() : Previous[sibling.Name];
         if (!Present.TryGetValue(slot.Name, out var present) || other?.Version != present.Version) return null;
 
         return present.Like(other!, isOfItsGroup: sibling is not null).WithSecrets(other!.Secrets, Infra);
     }
 
-    private Revision? TargetOf(SlotOutputs slot, Revision former)
+    private Revision? TargetOf(SlotOutputs slot, Revision previous)
     {
-        var present = Present.GetValueOrDefault(slot.Name, former);
+        var present = Present.GetValueOrDefault(slot.Name, previous);
         var type = TaskDefinitionSpec.Smallest([slot.InstanceType, .. InstanceTypes[slot.Name]]);
-        var secrets = StoredSecrets.IntersectBy(former.Secrets.Keys, secret => secret.Key).ToDictionary();
-        var target = former.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
+        var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
+        var target = previous.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
 
         // Skip the restart if only the values of secure settings differ, because a starting node always reads the current values.
         var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(present.Secrets.Keys);
         if (hasSameSettings && target.HasTheContentOf(present.WithSecrets(secrets, Infra))) return present;
 
-        RequireNoRotation(former);
-        RequireSameRoles(slot, former, present);
+        RequireNoRotation(previous);
+        RequireSameRoles(slot, previous, present);
         RequireThePlatform(slot);
-        return MayRun(slot, former.Version, present.Version) ? target.WithMemoryOf(type) : null;
+        return MayRun(slot, previous.Version, present.Version) ? target.WithMemoryOf(type) : null;
     }
 
-    private void RequireNoRotation(Revision former)
+    private void RequireNoRotation(Revision previous)
     {
-        if (Tls is null || former.Certificate is not { } named) return;
+        if (Tls is null || previous.Certificate is not { } named) return;
         if (named.Contains($"/tls/{Tls.Certificates}/", StringComparison.Ordinal)) return;
 
         throw new StageException(
-            $"Quorum cannot roll back to task definition {former.Definition.Family}:{former.Definition.Revision}: "
+            $"Quorum cannot roll back to task definition {previous.Definition.Family}:{previous.Definition.Revision}: "
                 + "it ran with certificates that have been rotated since "
                 + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
             $"{DeployItAgain}: a deployment uses the current certificates");
     }
 
-    private static void RequireSameRoles(SlotOutputs slot, Revision former, Revision present)
+    private static void RequireSameRoles(SlotOutputs slot, Revision previous, Revision present)
     {
-        if (!RoleChanges.Differ(RoleChanges.RolesOf(present.Definition), RoleChanges.RolesOf(former.Definition))) return;
+        if (!RoleChanges.Differ(RoleChanges.RolesOf(present.Definition), RoleChanges.RolesOf(previous.Definition))) return;
 
         throw new StageException(
             $"The last roll changed the roles of {slot.Name}. Rollback cannot undo that, "
@@ -124,21 +124,21 @@ internal sealed class RollbackPlan
     private void RequireThePlatform(SlotOutputs slot)
     {
         var needed = InstanceTypes[slot.Name].Select(QuorumSettings.PlatformOf);
-        if (FormerPlatforms is null || needed.Except(FormerPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
+        if (PreviousPlatforms is null || needed.Except(PreviousPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
 
         throw new StageException(
-            $"{slot.Name} runs on {missing} now, but the previous image was built only for {FormerPlatforms}.", DeployItAgain);
+            $"{slot.Name} runs on {missing} now, but the previous image was built only for {PreviousPlatforms}.", DeployItAgain);
     }
 
-    private bool MayRun(SlotOutputs slot, ElasticsearchVersion former, ElasticsearchVersion present)
+    private bool MayRun(SlotOutputs slot, ElasticsearchVersion previous, ElasticsearchVersion present)
     {
-        if (former.IsKnown && former == present) return true;
+        if (previous.IsKnown && previous == present) return true;
 
         // A slot that is healthy on the new version stays on it. A slot that failed to start may try its previous version.
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
-            $"{slot.Name} ran Elasticsearch {former} before and runs {present} now: an older version cannot use its data path",
+            $"{slot.Name} ran Elasticsearch {previous} before and runs {present} now: an older version cannot use its data path",
             $"deploy a fixed newer version; or, to downgrade only the slots that failed to start, run "
                 + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
     }

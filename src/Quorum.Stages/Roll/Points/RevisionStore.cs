@@ -24,7 +24,7 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
     public Task<Dictionary<string, Revision>> ReadAsync(IEnumerable<KeyValuePair<string, string>> arns, CancellationToken cancellation) =>
         AwsFailures.Explain(Unread, "ecs:DescribeTaskDefinition", async () =>
     {
-        var read = await SideBySide.ReadAsync(
+        var read = await ConcurrentReads.ReadAsync(
             arns, async slot => (Slot: slot.Key, Found: await _reader.DefinitionAsync(slot.Value, cancellation)), cancellation);
         var ours = read.Where(each => TaskDefinitionSpec.ContainerOf(each.Found) is not null);
         return ours.ToDictionary(each => each.Slot, each => new Revision(each.Found!));

@@ -55,9 +55,9 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
             foreach (var slot in await ChangedAsync(unfinished.Revisions, before, cancellation)) before[slot] = unfinished.Revisions[slot];
         }
 
-        var former = (await _revisions.ReadAsync(before, cancellation))[changed];
+        var old = (await _revisions.ReadAsync(before, cancellation))[changed];
         var next = (await _revisions.ReadAsync(targets, cancellation))[changed];
-        var secrets = Manifest.OfSecrets(former.Secrets).Describe(Manifest.OfSecrets(next.Secrets));
+        var secrets = Manifest.OfSecrets(old.Secrets).Describe(Manifest.OfSecrets(next.Secrets));
         await Store.ChangeAsync(WithPoint, cancellation);
 
         DeploymentRecord WithPoint(DeploymentRecord now)
@@ -75,7 +75,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         var current = await cluster.Site.CurrentAsync(cancellation);
         try
         {
-            var back = SlotsToTakeBack.Of(roll, present, [.. present.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
+            var back = SlotsToRollBack.Of(roll, present, [.. present.Slots.Select(slot => current.GetValueOrDefault(slot.Name))]);
             if ((roll.TouchedSlots | back).IsEmpty) return null;
 
             return new(roll.RollId, Before(roll, present, back, current)) { IsFinished = roll.End == RollEnd.Completed };

@@ -46,7 +46,7 @@ internal sealed class BastionProof(
 
     /// <summary>Stops the clients that an interrupted write proof left running, so that they do not recreate its indices.</summary>
     public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
-        AskAsync(client, run, "abandon", [], cancellation);
+        SendAsync(client, run, "abandon", [], cancellation);
 
     /// <summary>Starts the clients, and waits up to a few seconds for the first acknowledged write.</summary>
     /// <remarks>This call cannot be cancelled, because that would leave the clients running.</remarks>
@@ -85,11 +85,11 @@ internal sealed class BastionProof(
     }
 
     private Task<Collected> CollectAsync(string what) =>
-        AskAsync(client, run, what, new() { ["start"] = _starts, ["from"] = _read }, CancellationToken.None);
+        SendAsync(client, run, what, new() { ["start"] = _starts, ["from"] = _read }, CancellationToken.None);
 
     private async Task<Collected> BeginAsync()
     {
-        var started = await AskAsync(client, run, "start", StartOrder(), CancellationToken.None);
+        var started = await SendAsync(client, run, "start", StartOrder(), CancellationToken.None);
         _starts++;
         _read = 0;
         _began = clock.Now - TimeSpan.FromMilliseconds(started.Now);
@@ -128,7 +128,7 @@ internal sealed class BastionProof(
     }
 
     // This job sends no request to Elasticsearch, so it can be addressed to any node, even one that is down.
-    private static Task<Collected> AskAsync(
+    private static Task<Collected> SendAsync(
         ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
     {
         order["run"] = run;

@@ -64,7 +64,7 @@ internal static class EveryCopy
     {
         var wait = new Wait($"the index {index} to be green", within, Pause, clock);
         ElasticsearchException? last = null;
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             try
             {

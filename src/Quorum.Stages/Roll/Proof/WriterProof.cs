@@ -99,7 +99,7 @@ public sealed partial class WriterProof : IAsyncDisposable
         foreach (var index in await client.IndexSettingsAsync(cancellation))
             if (index.Name.StartsWith(IndexPrefix, StringComparison.Ordinal) && index["index.blocks.write"] != "true")
             {
-                if (client.ByCommands && RunOf().Match(index.Name) is { Success: true } run)
+                if (client.UsesRunCommand && RunOf().Match(index.Name) is { Success: true } run)
                     await BastionProof.StopAbandonedAsync(client, run.Value, cancellation);
                 await client.DeleteIndexAsync(index.Name, cancellation);
             }
@@ -217,7 +217,7 @@ public sealed partial class WriterProof : IAsyncDisposable
         var zones = nodes.ExceptBy(_options.Leaving, node => node.Name)
             .ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
-        if (_client.ByCommands)
+        if (_client.UsesRunCommand)
         {
             _onBastion = new(_client, _endpoint?.Nodes[0], _run, _indices, _options, _clock);
             await _onBastion.StartAsync();

@@ -34,10 +34,10 @@ public sealed class LiveProgress : IProgress<StageProgress>
     private readonly Lock _lock = new();
     private LiveDisplayContext? _live;
     private StageProgress? _latest;
-    private DateTimeOffset _said, _reported;
+    private DateTimeOffset _lastPrinted, _reported;
 
     internal LiveProgress(IAnsiConsole console, IClock clock, bool everything) =>
-        (_console, _clock, _everything, _said, _reported) = (console, clock, everything, clock.Now, clock.Now);
+        (_console, _clock, _everything, _lastPrinted, _reported) = (console, clock, everything, clock.Now, clock.Now);
 
     /// <summary>False for work that draws on the screen itself.</summary>
     internal bool DrawsInPlace { get; init; } = true;
@@ -51,7 +51,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
     /// <param name="name">The name to print in periodic "still working" lines, or null to print no such lines.</param>
     internal async Task<T> ShowAsync<T>(string? name, Func<LiveProgress, Task<T>> work)
     {
-        Wait.UnderWay.Value = _waits;
+        Wait.Active.Value = _waits;
         await using var timer = new Timer(_ => Tick(name), null, DrawEvery, DrawEvery);
         return _everything || !DrawsInPlace || !Terminal.DrawsInPlace(_console)
             ? await work(this)
@@ -73,7 +73,9 @@ public sealed class LiveProgress : IProgress<StageProgress>
             }
 
             var known = _items.TryGetValue(value.Item, out var item);
-            var due = _everything ? !known || item.State != value.State || now - item.Printed >= LineEvery : now - _said >= AnyLineEvery;
+            var due = _everything
+                ? !known || item.State != value.State || now - item.Printed >= LineEvery
+                : now - _lastPrinted >= AnyLineEvery;
             due &= _live is null;
             _items[value.Item] = (value.State, known ? item.Began : now, due ? now : item.Printed);
             (_latest, _reported) = (value, now);
@@ -99,7 +101,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         {
             var now = _clock.Now;
             Draw(now);
-            if (name is null || _live is not null || now - _said < LongestSilence) return;
+            if (name is null || _live is not null || now - _lastPrinted < LongestSilence) return;
             // On a terminal, work that reports nothing may have a display of its own.
             var hasOwnDisplay = _latest is null && Terminal.DrawsInPlace(_console);
             var present = Waiting(now) ?? (hasOwnDisplay ? null : StillWorking(name, now));
@@ -124,7 +126,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
     // The line is written directly, because the console would wrap it.
     private void Print(StageProgress value, DateTimeOffset now)
     {
-        _said = now;
+        _lastPrinted = now;
         var more = string.Join(", ", new[] { Flat(value.Detail), value.Left ?? "" }.Where(part => part.Length > 0));
         _console.Profile.Out.Writer.WriteLine(
             $"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>The conditions used in <see cref="AllWorks"/>. Each compares a new command with an unfinished command.</summary>
+/// <summary>The conditions used in <see cref="UnfinishedWorkRules"/>. Each compares a new command with an unfinished command.</summary>
 internal static class Overlaps
 {
     /// <summary>Destroy records this goal before it deletes the cluster's volumes.</summary>
@@ -13,15 +13,15 @@ internal static class Overlaps
 
     private static readonly string[] MoveOptions = ["--move-from", "--move-indices", "--move-except"];
 
-    public static bool MeetsTheDeletion(Advice _, WorkRecord earlier) => earlier.Goal == DeletingTheData;
+    public static bool IsDeletingData(Advice _, WorkRecord earlier) => earlier.Goal == DeletingTheData;
 
     public static bool CoversTheRestore(Advice arriving, WorkRecord earlier)
     {
         var begun = earlier.ValueOf(Indices)?.Split('+');
         if (begun is null || earlier.ValueOf("--restore-features") is not null) return false;
 
-        var asked = ValueOf(arriving, Indices)?.Split('+') ?? [];
-        return Agree(arriving, earlier, "--restore-prefix") && begun.All(asked.Contains);
+        var requested = ValueOf(arriving, Indices)?.Split('+') ?? [];
+        return Agree(arriving, earlier, "--restore-prefix") && begun.All(requested.Contains);
     }
 
     /// <summary>
@@ -41,7 +41,7 @@ internal static class Overlaps
         return IsTheSameMove(arriving, earlier) && Agree(arriving, earlier, GiveUp) && (isLast || !wasLast);
     }
 
-    public static bool MeetsTheRelease(Advice arriving, WorkRecord earlier) =>
+    public static bool HasBegunToAllowWrites(Advice arriving, WorkRecord earlier) =>
         IsTheSameMove(arriving, earlier) && !string.IsNullOrEmpty(earlier.Goal);
 
     public static bool RotatesTheLogin(Advice arriving, WorkRecord earlier) =>

@@ -10,7 +10,7 @@ internal sealed class Work
 {
     private readonly SemaphoreSlim _turn = new(1);
     private readonly WorkStore? _store;
-    private readonly ILookup<Meeting, WorkRecord> _met;
+    private readonly ILookup<WorkHandling, WorkRecord> _byHandling;
     private readonly IReadOnlyList<WorkRecord> _found = [];
     private IReadOnlyList<WorkRecord> _stored = [];
     private WorkRecord? _own;
@@ -19,20 +19,20 @@ internal sealed class Work
 
     /// <param name="found">The unfinished work of earlier runs, newest first.</param>
     /// <param name="meet">Decides how this command handles each unfinished entry.</param>
-    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, Meeting> meet)
+    public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, WorkHandling> meet)
     {
         _store = store;
         _found = found;
         _stored = found;
-        _met = found.ToLookup(meet);
+        _byHandling = found.ToLookup(meet);
 
-        Resumed = _met[Meeting.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
+        Resumed = _byHandling[WorkHandling.Resumes].FirstOrDefault(earlier => earlier.Command == own.Command);
         _own = own with { Goal = Resumed?.Goal };
         if (Resumed is not null && Resumed.Commit == own.Commit)
             _own = _own with { By = Resumed.By, Since = Resumed.Since };
     }
 
-    private Work() => _met = _found.ToLookup(_ => Meeting.Leaves);
+    private Work() => _byHandling = _found.ToLookup(_ => WorkHandling.Leaves);
 
     /// <summary>An instance that records nothing, for dry runs and read-only commands.</summary>
     public static Work None { get; } = new();
@@ -44,16 +44,16 @@ internal sealed class Work
     public bool HasChanged => _change == Change.Lasts;
 
     /// <summary>True if this run has changed the cluster, or resumes a run that may have changed it.</summary>
-    public bool MayHaveChanged => HasChanged || _met[Meeting.Resumes].Any();
+    public bool MayHaveChanged => HasChanged || _byHandling[WorkHandling.Resumes].Any();
 
     /// <summary>Shows a message to the user.</summary>
     public Action<string> Say { get; set; } = _ => { };
 
     /// <summary>Returns the unfinished entries that this command handles in the specified way.</summary>
-    public IReadOnlyList<WorkRecord> Met(Meeting how) => [.. _met[how]];
+    public IReadOnlyList<WorkRecord> HandledAs(WorkHandling how) => [.. _byHandling[how]];
 
     /// <summary>Records the command's goal. After an interruption, the next run reads the goal from <see cref="Resumed"/>.</summary>
-    public Task AimAsync(string goal) => InTurnAsync(async () =>
+    public Task RecordGoalAsync(string goal) => InTurnAsync(async () =>
     {
         if (_own is null) return;
 
@@ -68,11 +68,11 @@ internal sealed class Work
 
         await SaveAsync(WhileAtWork(change));
         _change = change;
-        if (change == Change.Lasts) SayWhatIsDropped();
+        if (change == Change.Lasts) ReportAbandonedWork();
     });
 
     /// <summary>Removes this command's entry from the record, and also the earlier entries that it finished or abandoned.</summary>
-    public Task FinishAsync() => InTurnAsync(() => SaveAsync(Met(Meeting.Leaves)));
+    public Task FinishAsync() => InTurnAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
 
     /// <summary>Removes this command's entry from the record after a failure that left nothing to finish.</summary>
     public Task GiveUpAsync() => InTurnAsync(() => SaveAsync(Others(_change)));
@@ -91,13 +91,15 @@ internal sealed class Work
     /// <summary>Returns the earlier entries that stay recorded. No entry is abandoned until this run makes a lasting change.</summary>
     private List<WorkRecord> Others(Change change)
     {
-        var gone = change == Change.Lasts ? _met[Meeting.Resumes].Concat(_met[Meeting.Drops]) : _met[Meeting.Resumes];
+        var gone = change == Change.Lasts
+            ? _byHandling[WorkHandling.Resumes].Concat(_byHandling[WorkHandling.Drops])
+            : _byHandling[WorkHandling.Resumes];
         return [.. _found.Except(gone)];
     }
 
-    private void SayWhatIsDropped()
+    private void ReportAbandonedWork()
     {
-        foreach (var dropped in _met[Meeting.Drops])
+        foreach (var dropped in _byHandling[WorkHandling.Drops])
             Say($"This run abandons the unfinished {dropped}, {dropped.Origin}.");
     }
 

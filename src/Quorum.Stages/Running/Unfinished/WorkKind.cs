@@ -2,20 +2,20 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>A row of <see cref="AllWorks"/>.</summary>
+/// <summary>A row of <see cref="UnfinishedWorkRules"/>.</summary>
 /// <param name="Commands">The targets under which the work is recorded.</param>
 /// <param name="Again">The manual's description of what a second run does.</param>
-internal sealed record WorkKind(string[] Commands, string Again, Cure Cures, params MeetingRule[] Rules);
+internal sealed record WorkKind(string[] Commands, string Again, FixedProblems Fixes, params WorkHandlingRule[] Rules);
 
 /// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>
-internal sealed record MeetingRule(Meeting Meeting, string[] Commands)
+internal sealed record WorkHandlingRule(WorkHandling Handling, string[] Commands)
 {
     /// <summary>The manual's description of when the rule applies, or null if it always applies.</summary>
     public string? Condition { get; private init; }
 
     private Func<Advice, WorkRecord, bool> Holds { get; init; } = (_, _) => true;
 
-    public MeetingRule If(string condition, Func<Advice, WorkRecord, bool> holds) =>
+    public WorkHandlingRule If(string condition, Func<Advice, WorkRecord, bool> holds) =>
         this with { Condition = condition, Holds = holds };
 
     public bool Applies(Advice arriving, WorkRecord earlier) => Commands.Contains(arriving.Target) && Holds(arriving, earlier);

@@ -18,7 +18,7 @@ internal static class WorkText
 
     /// <returns>Null if the text is not a valid record.</returns>
     public static IReadOnlyList<WorkRecord>? Read(string text) =>
-        RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsWhole) ? works : null;
+        RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsValid) ? works : null;
 
     /// <summary>
     /// Shortens the list until it fits into an SSM parameter. Removes the longest options first, then the oldest entries.
@@ -30,7 +30,7 @@ internal static class WorkText
         {
             var longest = kept.MaxBy(work => BytesOf([work]))!;
             var shortened = longest with { Options = null, Settings = [] };
-            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MostBytes / 8;
+            var savesMuch = BytesOf([longest]) - BytesOf([shortened]) > RecordStore.MaxBytes / 8;
             if (savesMuch) kept[kept.IndexOf(longest)] = shortened;
             else kept.RemoveAt(kept.Count - 1);
         }
@@ -41,7 +41,7 @@ internal static class WorkText
     private static int BytesOf(IReadOnlyList<WorkRecord> works) => System.Text.Encoding.UTF8.GetByteCount(Write(works));
 
     // The command is printed for a person to copy, so it must be a target's name and nothing more.
-    private static bool IsWhole(WorkRecord? work) =>
+    private static bool IsValid(WorkRecord? work) =>
         work is { Command.Length: > 0 }
         && work.Command.All(char.IsAsciiLetter)
         && (work.Options ?? []).Concat(work.Settings).All(option => option is not null);

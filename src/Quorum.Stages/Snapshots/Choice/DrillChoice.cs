@@ -51,7 +51,7 @@ internal sealed class DrillChoice(
         if (wanted is not null && snapshot.Indices.Contains(wanted))
             return [SubjectOf(wanted, await client.CountAsync(wanted, cancellation))];
 
-        var holds = $"it holds: {RestoreSelection.Listed(WholeSnapshots.UserNames(snapshot.Indices))}";
+        var holds = $"it holds: {RestoreSelection.Listed(FullSnapshots.UserNames(snapshot.Indices))}";
         var isWanted = streams.GetValueOrDefault(wanted ?? "", []).Intersect(snapshot.Indices).ToHashSet();
         if (wanted is not null && isWanted.Count == 0)
             throw new StageException(

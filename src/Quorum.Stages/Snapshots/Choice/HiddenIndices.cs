@@ -11,7 +11,7 @@ namespace Quorum.Snapshots.Choice;
 internal static partial class HiddenIndices
 {
     /// <summary>Returns the cluster's state for planning, as if the empty hidden indices were already deleted. Changes nothing.</summary>
-    public static async Task<RestoreSite> MakeWayAsync(
+    public static async Task<RestoreSite> WithoutPlaceholdersAsync(
         ElasticsearchClient client,
         RestoreRequest request,
         SnapshotContent snapshot,

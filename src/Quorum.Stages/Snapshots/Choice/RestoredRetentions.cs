@@ -31,7 +31,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             var due = indices.IntersectBy(older, index => index.Name).Where(index => IsDue(index, retention)).ToList();
             if (due.Count == 0) continue;
 
-            foreach (var index in due) await AgeAnewAsync(index, cancellation);
+            foreach (var index in due) await ResetAgeAsync(index, cancellation);
             warn($"the retention of {stream} could delete {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
                 + $"so the retention period was restarted and now expires at {Durations.Day(clock.Now + retention)}");
         }
@@ -65,7 +65,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
         return (clock.Now + LifecycleRule.Soon).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
     }
 
-    private Task AgeAnewAsync(IndexSettings index, CancellationToken cancellation)
+    private Task ResetAgeAsync(IndexSettings index, CancellationToken cancellation)
     {
         var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
         return ReadOnlyBlock.LiftedAsync(client, index, SetAsync, cancellation);

@@ -50,10 +50,10 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
         {
             var counted = all.FindAll(each => each.EndTimeInMillis <= (until ?? long.MaxValue));
             var candidates = RestoreSelection.Candidates(counted, request, oldest);
-            var whole = SnapshotChoice.NeedsAWholeOne(request) ? candidates.Find(each => WholeSnapshots.IsWhole(each, counted)) : null;
+            var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, counted)) : null;
 
             // An earlier snapshot that is not loaded yet may show that the chosen snapshot lacks an index.
-            var witnesses = whole is null || WholeSnapshots.IsOwn(whole) ? [] : WholeSnapshots.Witnesses(whole, counted, IsUnread);
+            var witnesses = full is null || FullSnapshots.IsOwn(full) ? [] : FullSnapshots.Witnesses(full, counted, IsUnread);
             var next = witnesses.Where(IsUnread).Take(MostAtOnce).ToList();
             if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsUnread(each))], counted, request))
                 next = [.. candidates.Where(IsUnread).Take(atOnce)];

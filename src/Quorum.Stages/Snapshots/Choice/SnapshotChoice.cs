@@ -26,7 +26,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
         var candidates = RestoreSelection.Candidates(all, request, oldest);
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
-        var bySnapshot = names.ToLookup(name => candidates.Find(snapshot => HoldsWhole(snapshot, name)));
+        var bySnapshot = names.ToLookup(name => candidates.Find(snapshot => HasCompleteCopy(snapshot, name)));
 
         var parts = candidates
             .Where(bySnapshot.Contains)
@@ -44,31 +44,32 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     }
 
     /// <summary>Returns true for a full restore or a wildcard pattern. Both are resolved against the newest full snapshot.</summary>
-    public static bool NeedsAWholeOne(RestoreRequest request) => RestoreSelection.Patterns(request).Any(pattern => pattern.Contains('*'));
+    public static bool NeedsFullSnapshot(RestoreRequest request) =>
+        RestoreSelection.Patterns(request).Any(pattern => pattern.Contains('*'));
 
     /// <summary>Returns true if the best candidates contain everything requested, so that no more snapshots need to be loaded.</summary>
     public static bool IsSettled(List<SnapshotContent> best, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
-        if (NeedsAWholeOne(request) && !best.Exists(snapshot => WholeSnapshots.IsWhole(snapshot, all))) return false;
+        if (NeedsFullSnapshot(request) && !best.Exists(snapshot => FullSnapshots.IsFull(snapshot, all))) return false;
         if (request.IsWholeCluster) return true;
 
         var names = RestoreSelection.Patterns(request).SelectMany(pattern => NamesFor(pattern, best, all));
-        return names.All(name => best.Exists(snapshot => HoldsWhole(snapshot, name)))
+        return names.All(name => best.Exists(snapshot => HasCompleteCopy(snapshot, name)))
             && (request.Features is [] || best.Exists(HasFeatures));
 
         bool HasFeatures(SnapshotContent snapshot) => snapshot.State == "SUCCESS"
-            && !WholeSnapshots.IsScratch(snapshot.Snapshot)
+            && !FullSnapshots.IsScratch(snapshot.Snapshot)
             && !request.Features.Except(RestoreSelection.Features(snapshot)).Any();
     }
 
     /// <summary>Returns the newest snapshot that the nodes can read and that has all shards of the named index, or null.</summary>
     /// <param name="name">An index, a data stream, or one backing index.</param>
     public static SnapshotContent? Best(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
-        RestoreSelection.Candidates(all, Asking(name), oldest)
+        RestoreSelection.Candidates(all, RequestFor(name), oldest)
             .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldest)
-            .FirstOrDefault(snapshot => HoldsWhole(snapshot, name));
+            .FirstOrDefault(snapshot => HasCompleteCopy(snapshot, name));
 
-    private static bool HoldsWhole(SnapshotContent snapshot, string name)
+    private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
     {
         var hasFailed = snapshot.Failures.Any(
             failure => failure.Index == name || RestoreSelection.StreamOf(failure.Index) == name);
@@ -86,12 +87,12 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     {
         if (!pattern.Contains('*', StringComparison.Ordinal)) return [pattern];
 
-        var whole = candidates.Find(snapshot => WholeSnapshots.IsWhole(snapshot, all));
+        var full = candidates.Find(snapshot => FullSnapshots.IsFull(snapshot, all));
         var newerParts = candidates
-            .TakeWhile(snapshot => !ReferenceEquals(snapshot, whole))
-            .Where(snapshot => !WholeSnapshots.IsScratch(snapshot.Snapshot))
-            .DistinctBy(snapshot => WholeSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot);
-        var names = newerParts.Append(whole).OfType<SnapshotContent>().SelectMany(Matching).ToList();
+            .TakeWhile(snapshot => !ReferenceEquals(snapshot, full))
+            .Where(snapshot => !FullSnapshots.IsScratch(snapshot.Snapshot))
+            .DistinctBy(snapshot => FullSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot);
+        var names = newerParts.Append(full).OfType<SnapshotContent>().SelectMany(Matching).ToList();
         if (names.Count > 0) return names;
 
         return candidates.Select(Matching).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
@@ -106,7 +107,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
                 Indices = [.. snapshot.Indices.Union(failed)],
                 DataStreams = [.. snapshot.DataStreams.Union(failedStreams)],
             };
-            return [.. RestoreSelection.Indices(meant, Asking(pattern)).Select(RestoreSelection.NameOf)];
+            return [.. RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf)];
         }
     }
 
@@ -128,24 +129,24 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
     {
         var snapshot = RestoreSelection.Choose(all, request, oldest);
-        string[] lines = request.IsWholeCluster ? [.. WholeClusterNotes(snapshot, all, request)] : [];
+        string[] lines = request.IsWholeCluster ? [.. FullRestoreNotes(snapshot, all, request)] : [];
         return new([new(snapshot, request)], [], lines);
     }
 
-    private static IEnumerable<string> WholeClusterNotes(
+    private static IEnumerable<string> FullRestoreNotes(
         SnapshotContent chosen, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
-        if (!WholeSnapshots.IsWhole(chosen, all))
+        if (!FullSnapshots.IsFull(chosen, all))
             yield return $"  note    {chosen.Snapshot} may hold only a part of the cluster, and only that part is restored";
-        else if (!WholeSnapshots.IsOwn(chosen))
+        else if (!FullSnapshots.IsOwn(chosen))
             yield return $"  note    Quorum did not take snapshot {chosen.Snapshot}: check that this plan lists every index you need";
 
         if (request.Snapshot is not null) yield break;
 
         var newer = all
             .Where(other => other.Started > chosen.Started && other.State is "SUCCESS" or "PARTIAL")
-            .Where(other => !WholeSnapshots.IsScratch(other.Snapshot));
-        var names = WholeSnapshots.UserNames(newer.SelectMany(other => other.Indices));
+            .Where(other => !FullSnapshots.IsScratch(other.Snapshot));
+        var names = FullSnapshots.UserNames(newer.SelectMany(other => other.Indices));
         if (names.Count == 0) yield break;
 
         var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));
@@ -153,5 +154,5 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         yield return "          --restore-indices takes each index from the newest snapshot that holds it";
     }
 
-    private static RestoreRequest Asking(string name) => new(Snapshot: null, [name], [], Prefix: "", From: null);
+    private static RestoreRequest RequestFor(string name) => new(Snapshot: null, [name], [], Prefix: "", From: null);
 }

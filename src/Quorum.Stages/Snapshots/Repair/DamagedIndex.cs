@@ -16,7 +16,7 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     public string? Stream { get; init; }
 
     /// <summary>The estimated duration of the repair, or null until the repair is planned.</summary>
-    public MendTime? Time { get; init; }
+    public RepairTime? Time { get; init; }
 
     /// <summary>The shards that get the snapshot's documents.</summary>
     public int[] Lost => [.. Missing.Union(Emptied).Order()];

@@ -20,11 +20,11 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
     /// opens.
     /// </summary>
-    public static async Task<LostShards> ReadAsync(MendSite site, string index, CancellationToken cancellation)
+    public static async Task<LostShards> ReadAsync(RepairSite site, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
         var wait = site.WaitFor($"the search for the shards of {index}", SearchLimit);
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             searches.Clear();
             var primaries = await site.PrimariesAsync(index, cancellation);
@@ -39,7 +39,7 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     }
 
     /// <returns>The reason why a shard may still recover without a restore, or null if no shard can.</returns>
-    public Problem? Hope()
+    public Problem? WhyStillRecoverable()
     {
         if (Searches.Count > 0 && Away.Count > 0)
             return new(

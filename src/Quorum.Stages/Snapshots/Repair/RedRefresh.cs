@@ -6,29 +6,29 @@ namespace Quorum.Snapshots.Repair;
 /// Refreshes an index that lacks shards. Elasticsearch refreshes the available shards at once, but waits a minute for the missing shards
 /// before it responds. Writes are blocked during that time, so this class polls the refresh counters instead.
 /// </summary>
-internal sealed class RedRefresh(MendSite site, string index)
+internal sealed class RedRefresh(RepairSite site, string index)
 {
     public async Task RunAsync(CancellationToken cancellation)
     {
         var before = await site.Client.RefreshCountsAsync(index, cancellation);
         using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var answer = site.Client.RefreshRedIndexAsync(index, call.Token);
+        var response = site.Client.RefreshRedIndexAsync(index, call.Token);
         try
         {
-            await foreach (var _ in site.WaitFor($"the refresh of {index}", Wait.NoLimit).LooksAsync(cancellation))
+            await foreach (var _ in site.WaitFor($"the refresh of {index}", Wait.NoLimit).PollsAsync(cancellation))
             {
-                if (answer.IsCompleted) break;
+                if (response.IsCompleted) break;
 
                 var now = await site.Client.RefreshCountsAsync(index, cancellation);
                 if (AreAllRefreshed(before, now)) return;
             }
 
-            await answer;
+            await response;
         }
         finally
         {
             await call.CancelAsync();
-            await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await response.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -10,7 +10,7 @@ namespace Quorum.Snapshots.Repair;
 /// The temporary indices and snapshots for the repair of one index. Their names are derived from the index's name, so a later run can find
 /// them and repairs of different indices do not collide.
 /// </summary>
-internal sealed class Scratch(MendSite site, string index)
+internal sealed class Scratch(RepairSite site, string index)
 {
     public const string Prefix = "quorum-refill-";
 
@@ -18,7 +18,7 @@ internal sealed class Scratch(MendSite site, string index)
     public string SavedCopy => SavedCopyOf(index);
 
     /// <summary>The name of the copy that combines the surviving shards with the refilled shards.</summary>
-    public string WholeCopy => $"{Prefix}{Mark}-whole";
+    public string CompleteCopy => $"{Prefix}{Mark}-whole";
 
     /// <summary>The name of the snapshot of the surviving shards.</summary>
     public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
@@ -31,9 +31,9 @@ internal sealed class Scratch(MendSite site, string index)
     public static string SavedCopyOf(string index) => Prefix + index;
 
     /// <summary>Restores an index, and waits for its primaries.</summary>
-    public async Task RestoreAsync(string snapshot, IndexOrder order, CancellationToken cancellation)
+    public async Task RestoreAsync(string snapshot, IndexRestoreRequest order, CancellationToken cancellation)
     {
-        await site.Client.RestoreIndexAsync(MendSite.Repository, snapshot, order, cancellation);
+        await site.Client.RestoreIndexAsync(RepairSite.Repository, snapshot, order, cancellation);
         await site.AwaitPrimariesAsync(order.As, cancellation);
     }
 
@@ -43,14 +43,15 @@ internal sealed class Scratch(MendSite site, string index)
     {
         try
         {
-            await site.Client.CreateSnapshotAsync(MendSite.Repository, snapshot, of, cancellation);
+            await site.Client.CreateSnapshotAsync(RepairSite.Repository, snapshot, of, cancellation);
         }
         catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
         {
             // The watch below finds out whether the snapshot has started.
         }
 
-        var taken = await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(MendSite.Repository, snapshot, cancellation);
+        var taken =
+            await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(RepairSite.Repository, snapshot, cancellation);
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
 
         throw new StageException(
@@ -63,8 +64,8 @@ internal sealed class Scratch(MendSite site, string index)
         // Delete running snapshots first, which aborts them. Delete finished snapshots last, because a snapshot cannot be deleted while an
         // index is being restored from it.
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
-        string[] copies = [WholeCopy, SavedCopy];
-        var listed = site.Client.SnapshotHeadsAsync(MendSite.Repository, string.Join(',', snapshots), cancellation);
+        string[] copies = [CompleteCopy, SavedCopy];
+        var listed = site.Client.SnapshotHeadsAsync(RepairSite.Repository, string.Join(',', snapshots), cancellation);
         var present = await listed.ToListAsync(cancellation);
         var running = present.FindAll(each => each.IsRunning);
         foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
@@ -76,5 +77,5 @@ internal sealed class Scratch(MendSite site, string index)
     }
 
     private Task DeleteSnapshotAsync(SnapshotInfo snapshot, CancellationToken cancellation) =>
-        site.Client.DeleteSnapshotAsync(MendSite.Repository, snapshot.Snapshot, cancellation);
+        site.Client.DeleteSnapshotAsync(RepairSite.Repository, snapshot.Snapshot, cancellation);
 }

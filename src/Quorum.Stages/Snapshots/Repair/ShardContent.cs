@@ -5,7 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>Reads the documents of shards, to copy and to compare them.</summary>
-internal sealed class ShardContent(MendSite site)
+internal sealed class ShardContent(RepairSite site)
 {
     /// <summary>
     /// Above this number of documents, shards copied by snapshot are compared only by count. Elasticsearch has already verified their
@@ -65,7 +65,7 @@ internal sealed class ShardContent(MendSite site)
             var (began, read) = (site.Clock.Now, 0L);
             await foreach (var page in pages)
             {
-                RunEnd.Current?.Require(site.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
+                RunDeadline.Current?.Require(site.Clock.Now, TimeSpan.Zero, $"{activity} {label}");
                 var left = read == 0 ? 0 : (site.Clock.Now - began).TotalSeconds * (total - read) / read;
                 site.Progress.Report(new(label, activity, (double)read / Math.Max(1, total), $"{read} of {total} documents")
                 {

@@ -9,7 +9,7 @@ namespace Quorum.Snapshots.Repair;
 /// Rolls a data stream over before a repair blocks its write index. Shippers retry an event after the 503 from a lost shard, but drop it
 /// after the 403 from a block or the 400 from a closed index.
 /// </summary>
-internal sealed class StreamDetour(MendSite site, DamagedIndex index, string stream, Action<string> warn)
+internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string stream, Action<string> warn)
 {
     /// <summary>How long to wait for in-flight writes. A write waits one minute for its shard, unless the client sets more.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(5);
@@ -62,7 +62,7 @@ internal sealed class StreamDetour(MendSite site, DamagedIndex index, string str
         {
             throw new StageException(
                 $"Data stream {stream} cannot roll over, so its shippers would drop events during the repair: {refused.Reason}",
-                new OtherWays(site).WithoutRollover(index.Name, stream));
+                new RepairAlternatives(site).WithoutRollover(index.Name, stream));
         }
     }
 

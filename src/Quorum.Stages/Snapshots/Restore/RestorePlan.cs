@@ -177,11 +177,11 @@ public sealed class RestorePlan
 
         foreach (var feature in Snapshot.FeatureStates)
         {
-            var asked = feature.Indices.Intersect(Request.Indices).ToList();
-            if (asked.Count == 0) continue;
+            var requested = feature.Indices.Intersect(Request.Indices).ToList();
+            if (requested.Count == 0) continue;
 
             yield return new(
-                $"{Listed(asked)} can only be restored with the feature {feature.FeatureName}",
+                $"{Listed(requested)} can only be restored with the feature {feature.FeatureName}",
                 Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
         }
 

@@ -68,8 +68,8 @@ internal sealed record RestoreRecord(
     public bool IsLostAgain(
         string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {
-        var asked = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
-        var lost = asked.SelectMany(feature => feature.Indices).Where(site.Lost.ContainsKey).ToList();
+        var requested = recorded.FeatureStates.Where(feature => features.Contains(feature.FeatureName));
+        var lost = requested.SelectMany(feature => feature.Indices).Where(site.Lost.ContainsKey).ToList();
         if (lost.Count == 0) return false;
 
         var later = all.Where(each => each.EndTimeInMillis > (SnapshotsUntil ?? recorded.EndTimeInMillis));

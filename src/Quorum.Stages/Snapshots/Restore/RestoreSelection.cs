@@ -34,10 +34,10 @@ public static partial class RestoreSelection
 
         // If no snapshot fits, choose the closest match, so that the plan can report what it lacks.
         var candidates = Candidates(all, request, oldest)
-            .Where(each => request.Snapshot is not null || !WholeSnapshots.IsScratch(each.Snapshot))
+            .Where(each => request.Snapshot is not null || !FullSnapshots.IsScratch(each.Snapshot))
             .ToList();
-        var whole = request.IsWholeCluster ? candidates.Find(each => WholeSnapshots.IsWhole(each, all)) : null;
-        if (whole is not null) return whole;
+        var full = request.IsWholeCluster ? candidates.Find(each => FullSnapshots.IsFull(each, all)) : null;
+        if (full is not null) return full;
         if (request is { IsWholeCluster: true, Snapshot: null }) RequireNoData(candidates);
 
         var closest = candidates
@@ -67,7 +67,7 @@ public static partial class RestoreSelection
             .. meant
                 .Where(each => each.State is "SUCCESS" or "PARTIAL")
                 .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
-                .ThenBy(each => WholeSnapshots.IsScratch(each.Snapshot))
+                .ThenBy(each => FullSnapshots.IsScratch(each.Snapshot))
                 .ThenByDescending(each => each.StartTimeInMillis),
         ];
     }
@@ -133,7 +133,7 @@ public static partial class RestoreSelection
     /// <summary>Refuses a full restore if user data exists only in snapshots that cover a part of the cluster.</summary>
     private static void RequireNoData(List<SnapshotContent> partial)
     {
-        var held = WholeSnapshots.UserNames(partial.SelectMany(each => each.Indices));
+        var held = FullSnapshots.UserNames(partial.SelectMany(each => each.Indices));
         if (held.Count == 0) return;
 
         throw new StageException(
@@ -156,9 +156,9 @@ public static partial class RestoreSelection
             var stream = backing.Groups["stream"].Value;
             if (!snapshot.DataStreams.Contains(stream))
             {
-                if (IsAsked(index)) yield return new(index, prefix + index);
+                if (IsRequested(index)) yield return new(index, prefix + index);
             }
-            else if (IsAsked(stream))
+            else if (IsRequested(stream))
             {
                 // Elasticsearch keeps ".ds-" in front when it renames a data stream.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
@@ -169,7 +169,7 @@ public static partial class RestoreSelection
             }
         }
 
-        bool IsAsked(string name) =>
+        bool IsRequested(string name) =>
             names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));
     }
 

@@ -11,11 +11,11 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     /// The number of polls without activity after which a shard copy counts as stuck. One poll is not enough, because a copy is also
     /// unassigned between two allocation attempts.
     /// </summary>
-    private const int IdleLooks = 5;
+    private const int IdlePolls = 5;
 
     private static readonly TimeSpan StallLimit = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan ShortestLook = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestLook = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan LongestPoll = TimeSpan.FromSeconds(10);
 
     internal IClock Clock => clock;
 
@@ -35,10 +35,10 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     {
         var kind = primary ? "primaries" : "replicas";
         var activity = primary ? "restoring" : "copying";
-        var wait = new Wait($"the restored {kind}", StallLimit, Wait.Growing(ShortestLook, LongestLook), clock);
+        var wait = new Wait($"the restored {kind}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
         var meter = new CopyMeter(clock);
-        var (idleLooks, where) = (0, "");
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        var (idlePolls, where) = (0, "");
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var all = await client.ShardsOfAsync(indices, cancellation);
             var copies = all.Where(copy => copy.Primary == primary).ToList();
@@ -56,8 +56,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
             where = $"{served} of {copies.Count} {kind} have started, and {waiting.ShardName} is still waiting";
 
             var isBusy = recoveries.Count > 0 || all.Any(copy => copy.State is ShardState.Initializing or ShardState.Relocating);
-            idleLooks = hasMoved || isBusy ? 0 : idleLooks + 1;
-            if (idleLooks >= IdleLooks && (!primary || await IsRedAsync(waiting, cancellation)))
+            idlePolls = hasMoved || isBusy ? 0 : idlePolls + 1;
+            if (idlePolls >= IdlePolls && (!primary || await IsRedAsync(waiting, cancellation)))
             {
                 var subject = primary ? "Shard" : "A replica of";
                 var why = await client.WhyUnassignedAsync(waiting, cancellation);

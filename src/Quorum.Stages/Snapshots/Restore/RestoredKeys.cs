@@ -28,7 +28,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     /// <param name="recorded">What <see cref="NoteAsync"/> returned, in this run or in an interrupted one.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
-    public async Task<List<string>> EndAgainAsync(
+    public async Task<List<string>> InvalidateRevivedAsync(
         string[]? recorded, bool isOfThisCluster, CancellationToken cancellation)
     {
         var worked = _working ?? recorded;
@@ -38,16 +38,16 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         // Elasticsearch deletes invalidated keys after a week. If a key from this cluster's own snapshot was not valid just before the
         // restore, it must therefore have been invalidated.
         var knowsAll = isOfThisCluster && worked is not null;
-        var ended = knowsAll ? revived : await SurelyEndedAsync(revived, cancellation);
-        await superuser.InvalidateApiKeysAsync(ended.ConvertAll(key => key.Id), cancellation);
+        var revoked = knowsAll ? revived : await KnownRevokedAsync(revived, cancellation);
+        await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
 
         var lost = (worked ?? []).Except(working.Select(key => key.Id));
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
-        Warn("these API keys were revived by the restore, so Quorum has invalidated them", ended.Select(NameOf));
+        Warn("these API keys were revived by the restore, so Quorum has invalidated them", revoked.Select(NameOf));
         Warn(
             "these API keys were restored and are valid; invalidate any that were revoked after the snapshot",
-            revived.Except(ended).Select(NameOf));
+            revived.Except(revoked).Select(NameOf));
         return warnings;
 
         void Warn(string what, IEnumerable<string> keys)
@@ -61,7 +61,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     /// Returns the keys that were seen invalidated, and the keys of Quorum's users, who may have been retired since the
     /// snapshot.
     /// </summary>
-    private async Task<List<ApiKeyInfo>> SurelyEndedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
+    private async Task<List<ApiKeyInfo>> KnownRevokedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
         var users = await superuser.UsersAsync([], cancellation);
         var ours = users

@@ -32,19 +32,19 @@ internal sealed class RestoredLogins(
     /// The SSM parameter in which the user supplies the superuser's password from the time of the snapshot. The bastion has permission to
     /// read this parameter.
     /// </summary>
-    private string Former => names.UserPassword("elastic-of-snapshot");
+    private string SnapshotPasswordParameter => names.UserPassword("elastic-of-snapshot");
 
     private Remedy StoreIt =>
         $"find the elastic-password value from the time of the snapshot (aws ssm get-parameter-history), "
-        + $"store it in the SecureString {Former}, then {Advice.Again}";
+        + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Again}";
 
     /// <exception cref="StageException">Neither the rescue login nor the superuser's password from the time of the snapshot is
     /// available.</exception>
-    public async Task RequireWayBackInAsync(CancellationToken cancellation)
+    public async Task RequireFallbackLoginAsync(CancellationToken cancellation)
     {
         if (await WorkingRescueAsync(cancellation) is not null) return;
 
-        if (await store.ReadAsync(Former, cancellation) is null)
+        if (await store.ReadAsync(SnapshotPasswordParameter, cancellation) is null)
             throw new StageException(
                 "The snapshot may have a different password for the user elastic, so restoring it could lock everybody out. "
                     + "Nothing was changed.",
@@ -54,14 +54,14 @@ internal sealed class RestoredLogins(
     /// <summary>Remembers Quorum's users and roles before the restore, because they may be newer than the snapshot.</summary>
     public async Task NoteAsync(CancellationToken cancellation)
     {
-        if (await IsIndexAwayAsync(cancellation)) return;
+        if (await IsIndexUnavailableAsync(cancellation)) return;
 
         _users = await OursAsync(cancellation);
         _roles = await _admin.DefinitionsAsync(Roles, cancellation) ?? [];
     }
 
     /// <summary>True when the security index has no primary, so that users can be neither read nor changed.</summary>
-    public async Task<bool> IsIndexAwayAsync(CancellationToken cancellation)
+    public async Task<bool> IsIndexUnavailableAsync(CancellationToken cancellation)
     {
         var rescue = await WorkingRescueAsync(cancellation);
         if (rescue is null) return false;
@@ -78,15 +78,15 @@ internal sealed class RestoredLogins(
     /// </summary>
     public async Task RegainAsync(CancellationToken cancellation)
     {
-        var password = await store.ReadAsync(Former, cancellation);
-        var former = password is null
+        var password = await store.ReadAsync(SnapshotPasswordParameter, cancellation);
+        var previous = password is null
             ? null
-            : connect(superuser with { PasswordParameter = Former, Password = password });
-        ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, former];
+            : connect(superuser with { PasswordParameter = SnapshotPasswordParameter, Password = password });
+        ElasticsearchClient?[] clients = [await RescueAsync(cancellation), _admin, previous];
 
         var present = new SecretInBody(superuser.PasswordParameter, superuser.Password);
         var wait = new Wait("the restored users to take effect", Limit, Pause, clock);
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             foreach (var client in clients.OfType<ElasticsearchClient>())
                 if (await WorksAsync(client.ChangePasswordAsync(superuser.User, present, cancellation))) return;
@@ -205,7 +205,7 @@ internal sealed class RestoredLogins(
         }
     }
 
-    public Task ForgetFormerAsync(CancellationToken cancellation) => store.DeleteAsync(Former, cancellation);
+    public Task DeleteSnapshotPasswordAsync(CancellationToken cancellation) => store.DeleteAsync(SnapshotPasswordParameter, cancellation);
 
     private async Task<ElasticsearchClient?> RescueAsync(CancellationToken cancellation)
     {

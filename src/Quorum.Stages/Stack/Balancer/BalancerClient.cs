@@ -22,10 +22,10 @@ internal sealed class BalancerClient(
     public async Task<FoundBalancer?> FindAsync(string name)
     {
         using var http = signed(Service);
-        var answer = await CallAsync(http, "DescribeLoadBalancers", [new("Names.member.1", name)]);
-        if (Find(answer, "LoadBalancerArn") is not { } arn) return null;
+        var response = await CallAsync(http, "DescribeLoadBalancers", [new("Names.member.1", name)]);
+        if (Find(response, "LoadBalancerArn") is not { } arn) return null;
 
-        var zones = Find(answer, "AvailabilityZones")?.Elements() ?? [];
+        var zones = Find(response, "AvailabilityZones")?.Elements() ?? [];
         return new(arn.Value, zones.ToDictionary(zone => Text(zone, "SubnetId")!, zone => Text(zone, "ZoneName") ?? ""));
     }
 
@@ -41,9 +41,9 @@ internal sealed class BalancerClient(
     {
         // The first page of 1000 is enough, because a single connected endpoint already prevents the removal of a subnet.
         var request = new DescribeVpcEndpointConnectionsRequest { Filters = [new("service-id", [serviceId])] };
-        var answer = await AwsFailures.Classify(
+        var response = await AwsFailures.Classify(
             "ec2:DescribeVpcEndpointConnections", () => ec2.DescribeVpcEndpointConnectionsAsync(request, cancellation), cancellation);
-        var connected = (answer.VpcEndpointConnections ?? [])
+        var connected = (response.VpcEndpointConnections ?? [])
             .Where(each => !Disconnected.Contains(each.VpcEndpointState?.Value, StringComparer.OrdinalIgnoreCase));
         return [.. connected.Select(each => each.VpcEndpointId)];
     }

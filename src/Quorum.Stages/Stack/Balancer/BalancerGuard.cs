@@ -31,7 +31,7 @@ internal static class BalancerGuard
 
     /// <summary>
     /// Marks the load balancer as replaced if a subnet is swapped for another in the same zone. Comparing two resource graphs does not show
-    /// this. A change of zone is no replacement, because <see cref="FormerSubnets"/> applies it in place.
+    /// this. A change of zone is no replacement, because <see cref="PreviousSubnets"/> applies it in place.
     /// </summary>
     public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
     {

@@ -11,7 +11,7 @@ namespace Quorum.Stack.Company;
 /// <summary>A problem in the AWS account that would make a deployment fail partway.</summary>
 /// <param name="Ask">What to change, or what to ask the account's owner for.</param>
 /// <param name="Name">The <c>--allow</c> value that skips this check, for a fix that Quorum cannot detect.</param>
-internal sealed record Misfit(string Problem, string Ask, string? Name = null);
+internal sealed record AccountProblem(string Problem, string Ask, string? Name = null);
 
 /// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
 internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<IAmazonKeyManagementService> kms)
@@ -19,7 +19,7 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
     /// <exception cref="StageException">The cluster cannot work in this account. The message lists every reason.</exception>
     public async Task RequireAsync(ResourceGraph stack, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        var misfits = new List<Misfit>();
+        var misfits = new List<AccountProblem>();
         foreach (var (what, check) in Checks(stack, cancellation))
             misfits.AddRange(await AwsFailures.OrElse(NotChecked, () => AwsFailures.Classify(what, check, cancellation)));
 
@@ -34,14 +34,14 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
         throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
 
         // Skip a check for which the role lacks read permissions, so that a role such as the pull request's can still do its work.
-        List<Misfit> NotChecked(Exception refusal)
+        List<AccountProblem> NotChecked(Exception refusal)
         {
             progress.Report(new("account", "not checked", Detail: refusal.Message));
             return [];
         }
     }
 
-    private IEnumerable<(string What, Func<Task<List<Misfit>>> Check)> Checks(ResourceGraph stack, CancellationToken cancellation)
+    private IEnumerable<(string What, Func<Task<List<AccountProblem>>> Check)> Checks(ResourceGraph stack, CancellationToken cancellation)
     {
         var config = settings.Infra;
         var templates = stack.OfType(AwsTypes.Template).ToList();

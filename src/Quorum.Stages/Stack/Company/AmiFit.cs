@@ -8,14 +8,14 @@ namespace Quorum.Stack.Company;
 /// <summary>Checks that the slots' launch templates can start the AMI of <c>amiId</c>.</summary>
 internal static class AmiFit
 {
-    public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, KeyFit keys, InfraConfig config, CancellationToken cancellation)
+    public static async Task<List<AccountProblem>> OfAsync(IAmazonEC2 ec2, KeyFit keys, InfraConfig config, CancellationToken cancellation)
     {
         var id = config.AmiId;
-        var answer = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
-        if (answer.Images is not [var image])
+        var response = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
+        if (response.Images is not [var image])
             return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or have it shared with {config.AccountId}")];
 
-        var misfits = new List<Misfit>();
+        var misfits = new List<AccountProblem>();
         var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);
         if (image.Architecture?.Value != needed)
         {

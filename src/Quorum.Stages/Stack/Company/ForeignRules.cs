@@ -13,7 +13,7 @@ namespace Quorum.Stack.Company;
 /// <param name="Harmless">The number of undeclared rules that are not dangerous.</param>
 internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
 {
-    public const string Right = "ec2:DescribeSecurityGroupRules";
+    public const string Permission = "ec2:DescribeSecurityGroupRules";
 
     /// <summary>The largest private IPv4 network has this prefix length.</summary>
     private const int WidestPrivateBlock = 8;
@@ -28,10 +28,11 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
 
         // Without MaxResults, EC2 returns all rules in one page.
         var request = new DescribeSecurityGroupRulesRequest { Filters = [new("group-id", [.. groups.Keys])] };
-        var answer = await AwsFailures.Classify(Right, () => ec2.DescribeSecurityGroupRulesAsync(request, cancellation), cancellation);
+        var response =
+            await AwsFailures.Classify(Permission, () => ec2.DescribeSecurityGroupRulesAsync(request, cancellation), cancellation);
 
         var declared = stack.OfType(AwsTypes.IngressRule).Select(ContentOf).ToHashSet();
-        var foreign = (answer.SecurityGroupRules ?? []).FindAll(rule => rule.IsEgress != true && !declared.Contains(ContentOf(rule)));
+        var foreign = (response.SecurityGroupRules ?? []).FindAll(rule => rule.IsEgress != true && !declared.Contains(ContentOf(rule)));
         var dangers = foreign.Select(rule => DangerOf(rule, groups[rule.GroupId].Name)).OfType<string>().ToList();
         return new(dangers, foreign.Count - dangers.Count);
     }

@@ -20,7 +20,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     /// Checks the configured key. A key that cannot be inspected also counts as a problem, because with an unusable key no slot could
     /// launch a replacement instance.
     /// </summary>
-    public async Task<List<Misfit>> OfGivenAsync(string key)
+    public async Task<List<AccountProblem>> OfGivenAsync(string key)
     {
         var problems = await OrUnreadAsync(key, async () =>
         {
@@ -28,19 +28,20 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
             var ofAutoScaling = await OfAutoScalingAsync(key, policy);
             if (policy is null) return [.. ofAutoScaling, $"the policy of {key} cannot be checked, because another account owns the key"];
 
-            var logs = KeyRights.Logs(config);
+            var logs = KeyPermissions.Logs(config);
             var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
             return
             [
                 .. ofAutoScaling,
                 .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
                 .. Lacking(
-                    policy, KeyRights.Roles(config), config.IamArn("role", "deploy"), null, $"{key} cannot be used by the cluster's roles"),
+                    policy, KeyPermissions.Roles(config), config.IamArn("role", "deploy"), null,
+                    $"{key} cannot be used by the cluster's roles"),
             ];
         });
         if (problems.Count == 0) return [];
 
-        var statementByLine = KeyRights.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        var statementByLine = KeyPermissions.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
         problems.Add($"this key policy has everything that the cluster needs:{Environment.NewLine}  {statementByLine}");
         return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add these statements to its policy", Name)];
     }
@@ -49,15 +50,15 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     /// Checks the account's default EBS key. Without <c>kmsKey</c>, the cluster's roles have no KMS permissions of their own, so the key
     /// policy must grant them access.
     /// </summary>
-    public async Task<List<Misfit>> OfDefaultAsync(IAmazonEC2 ec2)
+    public async Task<List<AccountProblem>> OfDefaultAsync(IAmazonEC2 ec2)
     {
         var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
         if (await CustomerKeyAsync(usual) is not { } arn) return [];
 
         var policy = await PolicyOfAsync(arn);
         var instance = config.IamArn("role", "instance");
-        if (policy is not null && KeyRights.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
-            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new Misfit(problem, AskForAutoScaling, Name));
+        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
+            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
         var fix = $"set \"kmsKey\": \"own\" in InfraOptions; or set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
@@ -65,22 +66,22 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     }
 
     /// <summary>Checks the key of an encrypted AMI's snapshot, which Auto Scaling must use at each launch.</summary>
-    public async Task<List<Misfit>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
+    public async Task<List<AccountProblem>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
     {
         var key = "KEY-OF-THE-AMI";
         var problems = await OrUnreadAsync($"the key of {config.AmiId}", async () =>
         {
-            var answer = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
-            if (await CustomerKeyAsync(answer.Snapshots[0].KmsKeyId) is not { } arn) return [];
+            var response = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
+            if (await CustomerKeyAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
 
             key = arn;
             return await OfAutoScalingAsync(arn, await PolicyOfAsync(arn));
         });
 
-        var operations = KeyRights.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
+        var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
         var grant = $"have the AMI's key shared with {config.AccountId}, then: aws kms create-grant --key-id {key} "
             + $"--grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
-        return problems.ConvertAll(problem => new Misfit($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
+        return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
     }
 
     private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
@@ -89,7 +90,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
         var refusal = $"{key} cannot be used by {NoLaunch}";
         List<string> problems = policy is null
             ? [refusal]
-            : [.. KeyRights.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
+            : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
         return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
     }
 

@@ -13,11 +13,11 @@ internal static class NetworkFit
 
     private static readonly string[] AmazonsResolver = ["AmazonProvidedDNS", "169.254.169.253", "fd00:ec2::253"];
 
-    public static async Task<List<Misfit>> OfAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
+    public static async Task<List<AccountProblem>> OfAsync(IAmazonEC2 ec2, InfraConfig config, CancellationToken cancellation)
     {
         // A missing VPC is ignored here, because the Pulumi program's own lookup reports it.
-        var answer = await ec2.DescribeVpcsAsync(new() { VpcIds = [config.VpcId] }, cancellation);
-        if (answer.Vpcs?.Find(each => each.VpcId == config.VpcId) is not { } vpc) return [];
+        var response = await ec2.DescribeVpcsAsync(new() { VpcIds = [config.VpcId] }, cancellation);
+        if (response.Vpcs?.Find(each => each.VpcId == config.VpcId) is not { } vpc) return [];
 
         if (vpc.OwnerId != config.AccountId)
         {
@@ -38,9 +38,9 @@ internal static class NetworkFit
     {
         if (vpc.DhcpOptionsId is null or NoOptions) return [];
 
-        var answer = await ec2.DescribeDhcpOptionsAsync(new() { DhcpOptionsIds = [vpc.DhcpOptionsId] }, cancellation);
+        var response = await ec2.DescribeDhcpOptionsAsync(new() { DhcpOptionsIds = [vpc.DhcpOptionsId] }, cancellation);
         var servers =
-            from options in answer.DhcpOptions ?? []
+            from options in response.DhcpOptions ?? []
             from option in options.DhcpConfigurations ?? []
             where option.Key == "domain-name-servers"
             from value in option.Values ?? []

@@ -15,14 +15,14 @@ namespace Quorum.Stack.Company;
 /// </summary>
 internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
 {
-    private const string Name = "others-in-the-network", Right = "ec2:DescribeNetworkInterfaces";
+    private const string Name = "others-in-the-network", Permission = "ec2:DescribeNetworkInterfaces";
 
     /// <exception cref="StageException">Other workloads use the network, and the user has not overridden this check.</exception>
     public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
     {
         if (consent.AllowsThisRun(Name)) return;
 
-        var guests = await AwsFailures.Explain("The cluster's network could not be read", Right, () => FindAsync(cancellation));
+        var guests = await AwsFailures.Explain("The cluster's network could not be read", Permission, () => FindAsync(cancellation));
         if (guests.Count == 0) return;
 
         var lines = string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"));
@@ -40,11 +40,11 @@ internal sealed class NetworkGuests(IAmazonEC2 ec2, ResourceGraph stack)
         if (vpc is null && groups.Count == 0) return [];
 
         Filter filter = vpc is null ? new("group-id", groups.ConvertAll(group => group.Id!)) : new("vpc-id", [vpc]);
-        var answer = await AwsFailures.Classify(
-            Right, () => ec2.DescribeNetworkInterfacesAsync(new() { Filters = [filter] }, cancellation), cancellation);
+        var response = await AwsFailures.Classify(
+            Permission, () => ec2.DescribeNetworkInterfacesAsync(new() { Filters = [filter] }, cancellation), cancellation);
 
         var ownGroups = groups.Where(group => group.Name != "sg-clients").Select(group => group.Id).ToHashSet();
-        return [.. (answer.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups)).Select(Describe)];
+        return [.. (response.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups)).Select(Describe)];
     }
 
     // A NAT gateway has no security group, so it is recognized by its id at the end of the interface's description.

@@ -26,7 +26,7 @@ internal sealed class WrittenKeyPolicy(string json)
         var admitting = _allowing.FindAll(statement =>
             principals.Any(principal => Covers(PrincipalsOf(statement), principal))
             && Holds(statement, "aws:PrincipalArn", caller)
-            && Holds(statement, KeyRights.LogGroupCondition, logGroup));
+            && Holds(statement, KeyPermissions.LogGroupCondition, logGroup));
         return [.. needed.Actions.Where(action => !admitting.Exists(statement => Covers(Items(statement["Action"]), action)))];
     }
 

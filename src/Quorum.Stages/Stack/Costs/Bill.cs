@@ -41,7 +41,7 @@ internal static class Bill
         var known = changes.Where(item => item.Cost(prices) is not null).ToList();
         var sum = known.Count == 0
             ? "an unknown amount"
-            : Prices.SayChange(Sum(known, prices)) + Without(changes, prices);
+            : Prices.FormatChange(Sum(known, prices)) + Without(changes, prices);
         var totals = $"from {Total(oldItems, prices)} to {Total(newItems, prices)}";
         text.Append($"Total change: {sum}; {totals} in {prices.Region}.\n");
 
@@ -55,7 +55,7 @@ internal static class Bill
         + "Not counted: traffic, requests, the balancer's capacity units, CPU credits, "
         + "stored snapshots and images, logs"
         + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n")
-        + SnapshotNotes(StackSlots.Told(graph));
+        + SnapshotNotes(StackSlots.SavedOutputs(graph));
 
     /// <summary>Describes the snapshots without a price, because their cost depends on how much the data changes.</summary>
     private static string SnapshotNotes(InfraOutputs? cluster)
@@ -79,7 +79,7 @@ internal static class Bill
 
     private static string ChangeLine(BilledItem item, Prices prices)
     {
-        if (item.Cost(prices) is { } cost) return $"{Prices.SayChange(cost)}: {item}\n";
+        if (item.Cost(prices) is { } cost) return $"{Prices.FormatChange(cost)}: {item}\n";
 
         var sign = item.Count < 0 ? '-' : '+';
         return $"{sign} an unknown amount: {item}\n";
@@ -91,9 +91,9 @@ internal static class Bill
     private static string Total(IReadOnlyList<BilledItem> items, Prices prices)
     {
         var unknown = items.Count(item => item.Cost(prices) is null);
-        if (unknown == 0) return Prices.Say(Sum(items, prices));
+        if (unknown == 0) return Prices.Format(Sum(items, prices));
 
-        return unknown < items.Count ? $"at least {Prices.Say(Sum(items, prices))}" : "an unknown amount";
+        return unknown < items.Count ? $"at least {Prices.Format(Sum(items, prices))}" : "an unknown amount";
     }
 
     private static string Without(IEnumerable<BilledItem> items, Prices prices)

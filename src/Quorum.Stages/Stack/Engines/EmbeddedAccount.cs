@@ -9,37 +9,37 @@ namespace Quorum.Stack.Engines;
 /// <summary>The resources of the embedded AWS. These calls take the place of Pulumi's AWS provider.</summary>
 internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) : IDisposable
 {
-    public Task<Report> ReportAsync(CancellationToken cancellation) => AskAsync<Report>("apply", null, cancellation);
+    public Task<Report> ReportAsync(CancellationToken cancellation) => RequestAsync<Report>("apply", null, cancellation);
 
-    public Task<Listing> ListAsync(CancellationToken cancellation) => AskAsync<Listing>("resources", null, cancellation);
+    public Task<Listing> ListAsync(CancellationToken cancellation) => RequestAsync<Listing>("resources", null, cancellation);
 
     /// <summary>Registers existing resources with the embedded AWS, which did not store them in state formats up to 4.</summary>
     public Task LearnAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
-        AskAsync<Report>("resources/learn", resources, cancellation);
+        RequestAsync<Report>("resources/learn", resources, cancellation);
 
     /// <summary>Sends one create, update or delete. It cannot be cancelled, because its result would then be unknown.</summary>
     public Task CallAsync(PendingOperation operation)
     {
         var verb = operation.Kind switch { PendingOperation.Creating => "create", PendingOperation.Deleting => "delete", _ => "update" };
         var path = $"resources/{verb}/{Uri.EscapeDataString(operation.Resource.Name)}";
-        return AskAsync<JsonElement>(path, [operation.Resource], CancellationToken.None, operation.Resource.Urn);
+        return RequestAsync<JsonElement>(path, [operation.Resource], CancellationToken.None, operation.Resource.Urn);
     }
 
     public void Dispose() => http.Dispose();
 
-    private async Task<T> AskAsync<T>(
+    private async Task<T> RequestAsync<T>(
         string path, IEnumerable<GraphResource>? resources, CancellationToken cancellation, string? urn = null)
     {
         var url = new Uri($"{settings.LocalEndpoint}/_quorum/{path}");
         try
         {
-            using var answer = resources is null
+            using var response = resources is null
                 ? await http.GetAsync(url, cancellation)
                 : await http.PostAsJsonAsync(url, new { config = new { settings.Region }, resources }, cancellation);
-            if (answer.IsSuccessStatusCode) return (await answer.Content.ReadFromJsonAsync<T>(cancellation))!;
+            if (response.IsSuccessStatusCode) return (await response.Content.ReadFromJsonAsync<T>(cancellation))!;
 
-            var refusal = await answer.Content.ReadFromJsonAsync<Refusal>(cancellation);
-            throw new RefusedCallException(urn, refusal?.Message ?? $"HTTP {(int)answer.StatusCode}");
+            var refusal = await response.Content.ReadFromJsonAsync<Refusal>(cancellation);
+            throw new RefusedCallException(urn, refusal?.Message ?? $"HTTP {(int)response.StatusCode}");
         }
         catch (Exception lost) when (lost is HttpRequestException or JsonException)
         {

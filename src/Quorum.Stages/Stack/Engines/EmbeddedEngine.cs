@@ -26,7 +26,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
     {
         var state = await _backend.ReadAsync();
-        return state.Exists ? state : await _recovery.FindAsync(asksTheAccount: writes, cancellation);
+        return state.Exists ? state : await _recovery.FindAsync(queriesAccount: writes, cancellation);
     }
 
     public async Task ConfigureAsync(InfraConfig config, CancellationToken cancellation)
@@ -65,13 +65,14 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var wanted = await WantedAsync();
         var before = await SaveRefreshAsync(await PresentAsync(refresh: false, cancellation), refresh ? null : []);
         var known = before.Graph.Resources.ToDictionary(resource => resource.Urn);
-        var makings =
+        var createsAndUpdates =
             from resource in ResourceOrder.Of(wanted.Graph)
             let old = known.GetValueOrDefault(resource.Urn)
             where old is null || old.Id != resource.Id || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
             select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
 
-        await CarryOutAsync(before, [.. makings, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
+        await CarryOutAsync(
+            before, [.. createsAndUpdates, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
         await _backend.SaveAsync(wanted.Saved, before.Pending);
     });
 
@@ -101,26 +102,26 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         await _backend.SaveAsync(state with { Graph = state.Graph with { Resources = [.. resources] } });
     });
 
-    public Task MendAsync(StackMend mend, CancellationToken cancellation) => _backend.LockedAsync(async () =>
+    public Task EditStateAsync(StackRepair repair, CancellationToken cancellation) => _backend.LockedAsync(async () =>
     {
         var (graph, _) = await _backend.ReadAsync();
-        var leaving = mend.Forgotten.Concat(mend.Adopted.Select(resource => resource.Urn));
-        var adopted = mend.Adopted.Select(resource => resource with { IsAdopted = true });
+        var leaving = repair.Forgotten.Concat(repair.Adopted.Select(resource => resource.Urn));
+        var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true });
         var resources = graph.Resources.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).Select(Edited);
         var outputs = JsonObject.Create(graph.Outputs)!;
-        RepairNote.Write(outputs, mend.Note);
+        RepairNote.Write(outputs, repair.Note);
 
-        var mended = graph with { Resources = [.. resources], Outputs = JsonSerializer.SerializeToElement(outputs) };
-        await _backend.SaveAsync(new(mended, Pending: []));
+        var repaired = graph with { Resources = [.. resources], Outputs = JsonSerializer.SerializeToElement(outputs) };
+        await _backend.SaveAsync(new(repaired, Pending: []));
 
         GraphResource Edited(GraphResource resource)
         {
             var inputs = JsonObject.Create(resource.Inputs)!;
             return resource with
             {
-                Inputs = StackTags.Remove(inputs, mend.ForgottenTags) ? JsonSerializer.SerializeToElement(inputs) : resource.Inputs,
-                Protect = resource.Protect || mend.Protected.Contains(resource.Urn),
-                IsAdopted = resource.IsAdopted && !mend.Proved.Contains(resource.Urn),
+                Inputs = StackTags.Remove(inputs, repair.ForgottenTags) ? JsonSerializer.SerializeToElement(inputs) : resource.Inputs,
+                Protect = resource.Protect || repair.Protected.Contains(resource.Urn),
+                IsAdopted = resource.IsAdopted && !repair.Proved.Contains(resource.Urn),
             };
         }
     });

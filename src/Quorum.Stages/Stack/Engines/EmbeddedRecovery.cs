@@ -18,9 +18,9 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     /// <summary>
     /// Rebuilds the stack of a profile that has no graph file from the account's resources whose URNs belong to the profile.
     /// </summary>
-    public async Task<StackState> FindAsync(bool asksTheAccount, CancellationToken cancellation)
+    public async Task<StackState> FindAsync(bool queriesAccount, CancellationToken cancellation)
     {
-        var listing = asksTheAccount ? await account.ListAsync(cancellation) : null;
+        var listing = queriesAccount ? await account.ListAsync(cancellation) : null;
         var resources = listing is { IsOfARelease: false }
             ? [.. listing.Resources.Select(entry => entry.Resource).Where(IsOwn).DistinctBy(resource => resource.Urn)]
             : await KeptByAReleaseAsync();

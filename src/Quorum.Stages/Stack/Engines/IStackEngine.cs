@@ -30,7 +30,7 @@ internal interface IStackEngine : IDisposable
 
     Task UnprotectAsync(string urn, CancellationToken cancellation);
 
-    Task MendAsync(StackMend mend, CancellationToken cancellation);
+    Task EditStateAsync(StackRepair repair, CancellationToken cancellation);
 
     /// <summary>Removes all locks, whoever holds them. This does not stop a running update.</summary>
     Task UnlockAsync();
@@ -42,7 +42,7 @@ internal interface IStackEngine : IDisposable
 /// <summary>
 /// An edit of the stack's state that changes no AWS resource. Like every state import, it discards all pending operations.
 /// </summary>
-internal sealed record StackMend
+internal sealed record StackRepair
 {
     /// <summary>The existing resources to add to the state, each with its AWS id.</summary>
     public IReadOnlyList<GraphResource> Adopted { get; init; } = [];

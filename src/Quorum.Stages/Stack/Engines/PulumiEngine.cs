@@ -52,7 +52,7 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
         }
         catch (CommandException failed)
         {
-            if (!events.MetOnlyProtection) throw _session.Explain("preview", failed, events.Causes);
+            if (!events.FailedOnlyOnProtection) throw _session.Explain("preview", failed, events.Causes);
         }
         return events.Plan;
     }
@@ -78,10 +78,10 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     public Task UnprotectAsync(string urn, CancellationToken cancellation) =>
         RunAsync("unprotect a resource in", _ => Stack.State.UnprotectAsync(urn, cancellation));
 
-    public async Task MendAsync(StackMend mend, CancellationToken cancellation)
+    public async Task EditStateAsync(StackRepair repair, CancellationToken cancellation)
     {
-        var mended = PulumiExport.Mend(await _session.ExportAsync(Stack, cancellation), mend, clock.Now);
-        await RunAsync("repair", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(mended), CancellationToken.None));
+        var repaired = PulumiExport.Repair(await _session.ExportAsync(Stack, cancellation), repair, clock.Now);
+        await RunAsync("repair", _ => Stack.ImportStackAsync(StackDeployment.FromJsonString(repaired), CancellationToken.None));
     }
 
     public Task UnlockAsync() => RunAsync("unlock", _ => Stack.CancelAsync(CancellationToken.None));

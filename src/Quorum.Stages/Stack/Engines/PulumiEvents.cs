@@ -22,7 +22,7 @@ internal sealed class PulumiEvents
     public IReadOnlyList<string> Causes => [.. _errors.GroupBy(error => error.Urn).Select(errors => CauseOf(errors.Last()))];
 
     /// <summary>True if the preview failed only because of protected resources. Such a preview still reports its steps.</summary>
-    public bool MetOnlyProtection => Blocked.Any() && _errors.All(IsAboutProtection);
+    public bool FailedOnlyOnProtection => Blocked.Any() && _errors.All(IsAboutProtection);
 
     public IReadOnlyList<GraphResource> FailedCreates => [.. _failedCreates];
 
@@ -45,21 +45,21 @@ internal sealed class PulumiEvents
     public static bool Changes(OperationType operation) =>
         operation is not (OperationType.Same or OperationType.Read or OperationType.Refresh);
 
-    public void Add(EngineEvent told)
+    public void Add(EngineEvent engineEvent)
     {
-        if (told.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
-        if (told.ResourcePreEvent?.Metadata is { Op: OperationType.Update } update) AddTags(update);
+        if (engineEvent.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
+        if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Update } update) AddTags(update);
 
-        if (CreatedBy(told.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
-        if (CreatedBy(told.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
-        if (told.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
-        if (told.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
+        if (CreatedBy(engineEvent.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
+        if (CreatedBy(engineEvent.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
+        if (engineEvent.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
+        if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
 
-        if (told.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
-        if (told.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
+        if (engineEvent.SummaryEvent?.ResourceChanges is { } counts) _same = counts.GetValueOrDefault(OperationType.Same);
+        if (engineEvent.DiagnosticEvent is { Severity: "error" } error && error.Message.Trim() is not ("update failed" or "preview failed"))
             _errors.Enqueue(error);
 
-        if (told.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
+        if (engineEvent.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
         if (old.Protect is true != now.Protect is true) _changesProtection = true;
 
         // Pulumi sends two outputs events for the root resource, and only the last contains the new outputs.

@@ -37,7 +37,7 @@ internal static class PulumiExport
     /// Applies a repair to the exported state. Pulumi's own <c>refresh --import-pending-creates</c> cannot be used, because it would drop
     /// the pending entries without adopting the resources.
     /// </summary>
-    public static string Mend(JsonElement export, StackMend mend, DateTimeOffset now)
+    public static string Repair(JsonElement export, StackRepair repair, DateTimeOffset now)
     {
         var document = JsonObject.Create(export)!;
         var deployment = document["deployment"]!.AsObject();
@@ -45,12 +45,12 @@ internal static class PulumiExport
 
         var pending = (deployment[Pending]?.AsArray() ?? []).Select(operation => operation!["resource"]).ToList();
         deployment.Remove(Pending);
-        foreach (var resource in mend.Adopted) Adopt(resource);
+        foreach (var resource in repair.Adopted) Adopt(resource);
 
-        resources.RemoveAll(resource => mend.Forgotten.Contains(UrnOf(resource)));
-        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => mend.Forgotten.Contains($"{urn}"));
+        resources.RemoveAll(resource => repair.Forgotten.Contains(UrnOf(resource)));
+        foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => repair.Forgotten.Contains($"{urn}"));
 
-        foreach (var resource in resources) Edit(resource!, mend, now);
+        foreach (var resource in resources) Edit(resource!, repair, now);
         return document.ToJsonString();
 
         // An existing entry with the same URN is reused in place, because each entry must come before the entries that depend on it.
@@ -76,18 +76,18 @@ internal static class PulumiExport
 
     public static bool IsAdopted(JsonElement resource) => Text(resource, "id") is not null && Text(resource, Created) is null;
 
-    private static void Edit(JsonNode resource, StackMend mend, DateTimeOffset now)
+    private static void Edit(JsonNode resource, StackRepair repair, DateTimeOffset now)
     {
         if ($"{resource["type"]}" == RootType)
         {
-            RepairNote.Write((resource["outputs"] ??= new JsonObject()).AsObject(), mend.Note);
+            RepairNote.Write((resource["outputs"] ??= new JsonObject()).AsObject(), repair.Note);
             return;
         }
 
-        if (mend.Protected.Contains(UrnOf(resource))) resource["protect"] = true;
-        if (mend.Proved.Contains(UrnOf(resource))) resource[Created] = $"{now.UtcDateTime:s}Z";
-        if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, mend.ForgottenTags);
-        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, mend.ForgottenTags)) outputs.Remove(OutputShapes);
+        if (repair.Protected.Contains(UrnOf(resource))) resource["protect"] = true;
+        if (repair.Proved.Contains(UrnOf(resource))) resource[Created] = $"{now.UtcDateTime:s}Z";
+        if (resource["inputs"] is JsonObject inputs) StackTags.Remove(inputs, repair.ForgottenTags);
+        if (resource["outputs"] is JsonObject outputs && StackTags.Remove(outputs, repair.ForgottenTags)) outputs.Remove(OutputShapes);
     }
 
     /// <summary>

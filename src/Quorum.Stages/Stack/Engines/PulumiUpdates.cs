@@ -57,8 +57,8 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
             progress.Report(new(Name(done), "done", 1));
         else if (engineEvent.ResourceOperationFailedEvent?.Metadata is { } failed)
             progress.Report(new(Name(failed), "failed"));
-        else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } said)
-            progress.Report(new(SourceName(said.Urn), said.Severity, Detail: said.Message.Trim()));
+        else if (engineEvent.DiagnosticEvent is { Severity: "error" or "warning", Ephemeral: not true } diagnostic)
+            progress.Report(new(SourceName(diagnostic.Urn), diagnostic.Severity, Detail: diagnostic.Message.Trim()));
     }
 
     private static string VerbOf(OperationType operation) => operation switch

@@ -20,16 +20,16 @@ internal static class ResourceOrder
         {
             if (!seen.Add(resource.Urn)) return;
 
-            foreach (var needed in resource.Dependencies.Where(byUrn.ContainsKey)) AddWhole(byUrn[needed]);
+            foreach (var needed in resource.Dependencies.Where(byUrn.ContainsKey)) AddWithChildren(byUrn[needed]);
             ordered.Add(resource);
         }
 
-        void AddWhole(GraphResource resource)
+        void AddWithChildren(GraphResource resource)
         {
             Add(resource);
             if (resource.Custom) return;
 
-            foreach (var child in children[resource.Urn]) AddWhole(child);
+            foreach (var child in children[resource.Urn]) AddWithChildren(child);
         }
     }
 }

@@ -30,25 +30,25 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
 
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
-        if (Says("does not support creating load balancers"))
+        if (Mentions("does not support creating load balancers"))
             return $"ask AWS Support to allow load balancers in this account and region, then run {Advice.Again}";
-        if (Says("failed to download plugin"))
+        if (Mentions("failed to download plugin"))
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
-        if (Says("passphrase must be set")) return WithoutPassphrase;
+        if (Mentions("passphrase must be set")) return WithoutPassphrase;
 
         return $"fix the cause, then resume with {Advice.Again}";
 
-        bool Says(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
+        bool Mentions(string text) => causes.Any(cause => cause.Contains(text, StringComparison.Ordinal));
     }
 }
 
-/// <param name="said">The engine's own message, which counts the locks and names their holders.</param>
+/// <param name="engineMessage">The engine's own message, which counts the locks and names their holders.</param>
 /// <param name="unlock">The command that a user can run to remove all locks.</param>
-internal sealed class StackLockedException(string stack, string said, string unlock) : StackException(
-    $"The stack {stack} is locked by {(StackLock.FindAll(said) is [_, ..] all ? string.Join(" and ", all) : "another update")}.",
+internal sealed class StackLockedException(string stack, string engineMessage, string unlock) : StackException(
+    $"The stack {stack} is locked by {(StackLock.FindAll(engineMessage) is [_, ..] all ? string.Join(" and ", all) : "another update")}.",
     $"Wait for that update to finish. If no update is running any more, remove all locks: {unlock}")
 {
     /// <summary>Returns true if every lock meets the condition. Returns false if the holder of any lock cannot be parsed.</summary>
     public bool AreAll(Func<StackLock, bool> applies) =>
-        said.Contains($"locked by {StackLock.FindAll(said).Count(applies)} lock(s)", StringComparison.Ordinal);
+        engineMessage.Contains($"locked by {StackLock.FindAll(engineMessage).Count(applies)} lock(s)", StringComparison.Ordinal);
 }

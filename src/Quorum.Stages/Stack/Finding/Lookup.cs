@@ -17,7 +17,7 @@ internal sealed class Lookup(
 {
     private const string AnyProtocol = "-1";
 
-    private static readonly string[] Ended = ["deleting", "deleted", "failed"];
+    private static readonly string[] DeletedStates = ["deleting", "deleted", "failed"];
 
     /// <summary>Searches the account for a resource. Throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
     public async Task<Found> FindAsync(GraphResource resource)
@@ -55,7 +55,7 @@ internal sealed class Lookup(
 
         var items = await Ec2Async(call, [.. filters]);
         string[] place = ["vpcId", "subnetId", "availabilityZone"];
-        items.RemoveAll(item => HasEnded(item) || place.Any(field => Differs(item, field)));
+        items.RemoveAll(item => IsDeleted(item) || place.Any(field => Differs(item, field)));
 
         // Skip volumes restored from an EBS snapshot. A stack update never creates those, and SlotVolumes handles them.
         items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
@@ -184,9 +184,9 @@ internal sealed class Lookup(
         while (true)
         {
             using var form = new FormUrlEncodedContent(fields);
-            var answer = await PostAsync(http, form, "EC2", $"{call}Response", cancellation);
-            items.AddRange(answer.Elements().Elements());
-            if (Text(answer, "nextToken") is not { } token) return items;
+            var response = await PostAsync(http, form, "EC2", $"{call}Response", cancellation);
+            items.AddRange(response.Elements().Elements());
+            if (Text(response, "nextToken") is not { } token) return items;
 
             fields["NextToken"] = token;
         }
@@ -207,8 +207,8 @@ internal sealed class Lookup(
     }
 
     // EC2 continues to list a deleted resource and its tags for a while.
-    private static bool HasEnded(XElement item) =>
-        Ended.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
+    private static bool IsDeleted(XElement item) =>
+        DeletedStates.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
 
     private static Found IdsOf(IEnumerable<XElement> items, string id) => new([.. items.Select(item => Text(item, id)).OfType<string>()]);
 }

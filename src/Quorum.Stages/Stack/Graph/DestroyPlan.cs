@@ -77,7 +77,7 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
     }
 
     /// <summary>Returns the volumes of the master-eligible slots. Without outputs, any volume may be one.</summary>
-    private static string[] MastersOf(ResourceGraph graph) => StackSlots.Told(graph) is { } told
+    private static string[] MastersOf(ResourceGraph graph) => StackSlots.SavedOutputs(graph) is { } told
         ? [.. told.Slots.Where(slot => slot.Seed).Select(slot => DriftGuard.VolumeOf(slot.Name))]
         : [.. graph.OfType(AwsTypes.Volume).Select(volume => volume.Name)];
 

@@ -30,7 +30,7 @@ internal static class FixedOptions
     public static void RequireKeyToStay(ResourceGraph stack, InfraConfig config)
     {
         if (config.KmsKey != "aws" || stack.Named("key") is not null || !stack.OfType(AwsTypes.Volume).Any()) return;
-        if (stack.Outputs.ValueKind != JsonValueKind.Object || StackSlots.Told(stack)?.KmsKeyArn is not { Length: > 0 } key) return;
+        if (stack.Outputs.ValueKind != JsonValueKind.Object || StackSlots.SavedOutputs(stack)?.KmsKeyArn is not { Length: > 0 } key) return;
 
         throw new StageException(
             $"{Stopped} The volumes and secrets remain encrypted with the key {key}, "

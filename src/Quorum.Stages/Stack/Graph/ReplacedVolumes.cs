@@ -16,7 +16,7 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     /// <summary>The tag that marks a retired volume. Its value is the slot name.</summary>
     public const string Tag = "quorum:former-slot";
 
-    private const string Right = "ec2:DescribeVolumes";
+    private const string Permission = "ec2:DescribeVolumes";
 
     /// <summary>
     /// Marks a volume as retired. The new tag is added before the slot tag is removed, so the volume always has at least one of them.
@@ -37,7 +37,7 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     {
         if (!stack.OfType(AwsTypes.Volume).Any()) return [];
 
-        var slots = await AwsFailures.Explain("The slots' volumes could not be read", Right, () => SlotsWithoutAsync(cancellation));
+        var slots = await AwsFailures.Explain("The slots' volumes could not be read", Permission, () => SlotsWithoutAsync(cancellation));
         return [.. slots.Select(slot => stack.Named(DriftGuard.VolumeOf(slot))).OfType<GraphResource>()];
     }
 
@@ -45,8 +45,8 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     private async Task<List<string>> SlotsWithoutAsync(CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{ClusterTag}", [settings.ClusterName]), new("tag-key", [Tag])] };
-        var answer = await AwsFailures.Classify(Right, () => ec2().DescribeVolumesAsync(request, cancellation), cancellation);
-        if (answer.Volumes is not [_, ..] replaced) return [];
+        var response = await AwsFailures.Classify(Permission, () => ec2().DescribeVolumesAsync(request, cancellation), cancellation);
+        if (response.Volumes is not [_, ..] replaced) return [];
 
         var inUse = await ec2().SlotVolumesAsync(settings.ClusterName, cancellation);
         return [.. replaced.Select(volume => volume.Tags.Value(Tag)!).Except(inUse.Select(volume => volume.Tags.Value(SlotTag)!))];

@@ -26,18 +26,18 @@ internal static class StackSlots
     {
         var volumes = stack.OfType(AwsTypes.Volume).Where(volume => volume.Name == DriftGuard.VolumeOf(SlotOf(volume))).ToList();
         var groups = stack.OfType(AwsTypes.Group).Select(SlotOf).ToHashSet();
-        var told = Told(stack) ?? Untold(volumes.FirstOrDefault()?.Tag(TaggedInstances.ClusterTag) ?? "");
+        var saved = SavedOutputs(stack) ?? EmptyOutputs(volumes.FirstOrDefault()?.Tag(TaggedInstances.ClusterTag) ?? "");
 
-        var slots = told.Slots.Where(slot => groups.Contains(slot.Name)).ToList();
-        var kept = told.KeptVolumes.Concat(told.Slots).Concat(volumes.Select(Described))
+        var slots = saved.Slots.Where(slot => groups.Contains(slot.Name)).ToList();
+        var kept = saved.KeptVolumes.Concat(saved.Slots).Concat(volumes.Select(Described))
             .IntersectBy(volumes.Select(SlotOf), slot => slot.Name)
             .ExceptBy(slots.Select(slot => slot.Name), slot => slot.Name)
             .ToList();
-        return slots.Count + kept.Count == 0 ? null : told with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
+        return slots.Count + kept.Count == 0 ? null : saved with { Slots = slots, KeptVolumes = kept, Network = StackZone.In(stack) };
     }
 
     /// <summary>Returns the saved outputs without correcting them, or null if no update has produced complete outputs yet.</summary>
-    public static InfraOutputs? Told(ResourceGraph stack)
+    public static InfraOutputs? SavedOutputs(ResourceGraph stack)
     {
         // An output whose resource has failed is missing or unknown.
         var outputs = JsonObject.Create(stack.Outputs)!;
@@ -72,7 +72,7 @@ internal static class StackSlots
         HostName = "",
     };
 
-    private static InfraOutputs Untold(string cluster) => new()
+    private static InfraOutputs EmptyOutputs(string cluster) => new()
     {
         ClusterName = cluster,
         Slots = [],

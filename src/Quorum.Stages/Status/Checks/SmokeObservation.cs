@@ -3,7 +3,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
-using ClusterAnswers = Quorum.Rollout.Observing.ClusterAnswers;
+using ClusterResponses = Quorum.Rollout.Observing.ClusterResponses;
 
 namespace Quorum.Smoke;
 
@@ -71,9 +71,9 @@ public sealed record SmokeObservation
         {
             var (seen, answers) = await ReadOnceAsync(client, tls, now, cancellation);
             // Retry a partial response, because requests to a node that is leaving the cluster fail briefly.
-            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterAnswers.Tries) continue;
+            if ((seen.Nodes.IsPartial || seen.Stats.IsPartial) && tries < ClusterResponses.Tries) continue;
             if (seen.Nodes.Error is not null || answers.Disagreement is not { } why) return seen;
-            if (answers.Master is null || tries == ClusterAnswers.Tries)
+            if (answers.Master is null || tries == ClusterResponses.Tries)
                 return seen with { Nodes = new Failed(seen.Master.Error ?? why), Stats = new Failed(seen.Master.Error ?? why) };
             await client.TurnToAnotherAsync(cancellation);
         }
@@ -119,7 +119,7 @@ public sealed record SmokeObservation
         }
     }
 
-    private static async Task<(SmokeObservation Seen, ClusterAnswers Answers)> ReadOnceAsync(
+    private static async Task<(SmokeObservation Seen, ClusterResponses Answers)> ReadOnceAsync(
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
     {
         List<int> counts = [];
@@ -265,7 +265,7 @@ public sealed record SmokeObservation
 
         return all;
 
-        Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(WholeSnapshots.ReadRecentAsync(client, name, cancellation)!);
+        Task<Reading<List<SnapshotInfo>>> RecentAsync(string name) => TryAsync(FullSnapshots.ReadRecentAsync(client, name, cancellation)!);
     }
 
     /// <param name="trusted">Receives the entries for <see cref="Trusted"/>.</param>

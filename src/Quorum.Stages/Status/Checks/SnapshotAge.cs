@@ -50,8 +50,8 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
 
         var recent = seen.Snapshots.Value!.Where(snapshot => repositories.Contains(snapshot.Repository)).ToList();
         var newest = seen.Shards.Value is null
-            ? recent.Where(WholeSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
-            : WholeSnapshots.Newest(recent, seen.Shards.Value.Select(copy => copy.Index));
+            ? recent.Where(FullSnapshots.IsOwn).MaxBy(snapshot => snapshot.Ended)
+            : FullSnapshots.Newest(recent, seen.Shards.Value.Select(copy => copy.Index));
         if (newest is null) return Without(name, recent);
 
         var age = seen.At - newest.Ended!.Value;

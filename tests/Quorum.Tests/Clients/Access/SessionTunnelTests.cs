@@ -39,7 +39,7 @@ public sealed class SessionTunnelTests : IDisposable
     }
 
     [Fact]
-    public async Task Tunnel_PluginEndsBeforeThePortIsOpen_SaysWhyWithoutTheTokenAndTheSessionIsEnded()
+    public async Task Tunnel_PluginExitsBeforeThePortIsOpen_ReportsWhyWithoutTheTokenAndTerminatesTheSession()
     {
         var why = Assert.Single(await ChooseAsync(Plugin("echo \"cannot use $AWS_SSM_START_SESSION_RESPONSE\" >&2; exit 4")));
         Assert.Contains("session-manager-plugin exited with code 4 before its port was open: cannot use", why, StringComparison.Ordinal);
@@ -48,7 +48,7 @@ public sealed class SessionTunnelTests : IDisposable
     }
 
     [Fact]
-    public async Task Tunnel_WithoutThePluginTheDocumentOrTheRight_SaysSoOnceAndStartsNoPlugin()
+    public async Task Tunnel_WithoutThePluginTheDocumentOrThePermission_ReportsItOnceAndStartsNoPlugin()
     {
         var denied = new AmazonSimpleSystemsManagementException("not authorized") { ErrorCode = "AccessDeniedException" };
         Assert.Equal(
@@ -80,13 +80,13 @@ public sealed class SessionTunnelTests : IDisposable
     /// After a tunnel fails, SSM commands must still run on the bastion, because a slot has no permission to read the superuser's password.
     /// </summary>
     [Fact]
-    public async Task Tunnel_ThatDoesNotOpen_SaysNothingAboutTheBastion()
+    public async Task Tunnel_ThatDoesNotOpen_DoesNotMarkTheBastionAsDown()
     {
         using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
 
         await tunnels.ChooseAsync(Node, _ => { }, default);
 
-        Assert.False(tunnels.Work);
+        Assert.False(tunnels.AreAvailable);
         Assert.Equal(BastionId, await lookup.FindAsync(default));
     }
 
@@ -147,7 +147,7 @@ public sealed class SessionTunnelTests : IDisposable
         using var tunnels = Tunnels(plugin, Ssm(refusal), out _, TimeSpan.FromMinutes(1));
         await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
         await tunnels.ChooseAsync("es-a1.q.internal", said.Add, default);
-        Assert.Equal(said.Count == 0, tunnels.Work);
+        Assert.Equal(said.Count == 0, tunnels.AreAvailable);
         return said;
     }
 

@@ -17,7 +17,7 @@ public sealed class UnresolvedNameTests
     [Theory]
     [InlineData(SocketError.HostNotFound)]
     [InlineData(SocketError.TryAgain)]
-    public async Task Request_SentDirectly_SaysThatTheNameDoesNotResolve(SocketError error)
+    public async Task Request_SentDirectly_ReportsThatTheNameDoesNotResolve(SocketError error)
     {
         var handler = DirectAccess.Create((_, _) => throw new SocketException((int)error), null, null, new(), connectsAnew: false);
         using var http = new HttpMessageInvoker(handler);
@@ -34,10 +34,10 @@ public sealed class UnresolvedNameTests
     [InlineData("[Errno -2] Name or service not known", true)]
     [InlineData("[Errno -3] Temporary failure in name resolution", true)]
     [InlineData("[Errno 111] Connection refused", false)]
-    public void Request_SentByTheBastion_SaysThatTheNameDoesNotResolve(string why, bool isUnresolved)
+    public void Request_SentByTheBastion_ReportsThatTheNameDoesNotResolve(string why, bool isUnresolved)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, Node);
-        var answer = new BastionAnswer(0, Failure: ElasticsearchException.TypeUnreachable, Why: why);
+        var answer = new BastionResponse(0, Failure: ElasticsearchException.TypeUnreachable, Why: why);
 
         var failure = Assert.Throws<HttpRequestException>(() => answer.ToResponse(request));
 
@@ -45,7 +45,7 @@ public sealed class UnresolvedNameTests
     }
 
     [Fact]
-    public void SmokeTest_WithOneSuchName_SaysSoAndAdvisesNoRotation()
+    public void SmokeTest_WithAnUnresolvedName_ReportsItAndAdvisesNoRotation()
     {
         var roots = new Dictionary<string, Reading<RootInfo>>(Healthy.Seen.Roots) { [Node.Authority] = new Failed(Said) };
         var seen = Healthy.Seen with { Roots = roots, Certificates = new Failed(Said) };

@@ -38,7 +38,7 @@ public sealed class ClusterReadingTests : IDisposable
 
     public ClusterReadingTests()
     {
-        _node = new(request => AnswerTo(request.Path) is { } answer
+        _node = new(request => ResponseTo(request.Path) is { } answer
             ? new(200, JsonSerializer.Serialize(answer))
             : new(400, """{"error":"no handler found"}"""));
         _client = new(_http, [_node.Address]);
@@ -191,7 +191,7 @@ public sealed class ClusterReadingTests : IDisposable
         Assert.Equal(("es-a1", red), (Assert.Single(view.Nodes), view.RedShards.Count));
     }
 
-    private object? AnswerTo(string path) =>
+    private object? ResponseTo(string path) =>
         (path.Contains(Local) ? _answers.GetValueOrDefault(path.Split('?')[0] + Local) : null)
         ?? _answers.GetValueOrDefault(path.Split('?')[0]);
 

@@ -16,7 +16,7 @@ public sealed class DeprecatedRequestTests : IDisposable
     public void Dispose() => _http.Dispose();
 
     [Fact]
-    public async Task OwnState_OfANode_IsAskedForInTheApiOfVersion8()
+    public async Task LocalState_OfANode_IsRequestedWithTheApiOfVersion8()
     {
         using var node = new ScriptedNode(200, "{}");
 

@@ -24,12 +24,12 @@ public sealed class PartialNodeListTests
          "nodes":{"a":{"name":"es-a1"} } }
         """;
 
-    private const string Whole = """{"_nodes":{"total":2,"failed":0},"nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"}}}""";
+    private const string Complete = """{"_nodes":{"total":2,"failed":0},"nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"}}}""";
 
     [Theory]
     [InlineData(200, Partial)]
     [InlineData(403, $$"""{"error":{{Refusal}} }""")]
-    public async Task Refusal_PassedOnByAnOldNode_IsAskedAgainWithTheRescueLoginOnlyWhileTheIndexIsAway(int status, string answer)
+    public async Task Refusal_PassedOnByAnOldNode_IsRetriedWithTheRescueLoginOnlyWhileTheIndexIsUnavailable(int status, string answer)
     {
         Assert.Equal(["es-a1", "es-b1"], (await NodesAsync("UNASSIGNED")).Select(node => node.Name));
 
@@ -39,7 +39,7 @@ public sealed class PartialNodeListTests
         async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityIndex)
         {
             var view = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
-            var rescue = new Canned(path => (200, path.Contains("_nodes") ? Whole : view.Replace("?", securityIndex)));
+            var rescue = new Canned(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityIndex)));
             using var http = new HttpMessageInvoker(
                 new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = new Canned(_ => (status, answer)) });
             return await ClientOf(http).NodesAsync(default);
@@ -47,7 +47,7 @@ public sealed class PartialNodeListTests
     }
 
     [Fact]
-    public async Task Observations_WithoutTheRescueLogin_KnowNoNodesAndSayWhy()
+    public async Task Observations_WithoutTheRescueLogin_HaveNoNodesAndReportWhy()
     {
         const string why = "1 of 2 nodes failed: security_exception";
         using var http = new HttpMessageInvoker(new Canned(path => path.Split('/') switch
@@ -71,7 +71,7 @@ public sealed class PartialNodeListTests
     }
 
     [Fact]
-    public void Scan_OfDamagedAnswers_NeverThrows()
+    public void Scan_OfDamagedResponses_NeverThrows()
     {
         var random = new Random(54);
         var bytes = Encoding.UTF8.GetBytes(Partial);
@@ -81,7 +81,7 @@ public sealed class PartialNodeListTests
         {
             var damaged = bytes[..random.Next(bytes.Length / 2, bytes.Length + 1)];
             damaged[random.Next(damaged.Length)] = (byte)random.Next(256);
-            if (PartialAnswer.WhatIsMissing(damaged, []) is not null) stillPartial++;
+            if (PartialResponse.WhatIsMissing(damaged, []) is not null) stillPartial++;
         }
 
         Assert.InRange(stillPartial, 1, 4999);

@@ -27,13 +27,13 @@ public sealed class LastWordsTests
     [InlineData("quorum-entrypoint: starting|ERROR: Elasticsearch exited unexpectedly", null)]
     [InlineData("started|stopped", null)]
     public void Cause_OfAFailedStart_IsItsMostTellingLine(string log, string? cause) =>
-        Assert.Equal(cause, LastWords.Cause(log.Split('|')));
+        Assert.Equal(cause, ExitLog.Cause(log.Split('|')));
 
     [Fact]
     public void Cause_OfAnyLog_IsShort() =>
         Gen.Int[0, Pieces.Length - 1].Select(index => Pieces[index]).Array[0, 9]
             .Select(parts => string.Concat(parts)).Array[0, 4]
-            .Seeded().Sample(log => LastWords.Cause(log) is null or { Length: <= 400 }, iter: 500, threads: 1);
+            .Seeded().Sample(log => ExitLog.Cause(log) is null or { Length: <= 400 }, iter: 500, threads: 1);
 
     [Theory]
     [InlineData(2, "ERROR why")]

@@ -30,7 +30,7 @@ public sealed class PricesTests : IDisposable
         var (model, list) = (ApiModel.Of("pricing"), new FakePriceList(Gp3, Gp3, Gp3));
         var fixedOnes = typeof(Product).GetFields(BindingFlags.Public | BindingFlags.Static).Select(field => field.GetValue(null));
 
-        await AskAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
+        await QueryAsync(list, [.. fixedOnes.OfType<Product>(), Product.Instance("r7g.large")]);
 
         Assert.Equal(13, list.Asked.Count(asked => asked.Body["NextToken"] is not null));
         Assert.Empty(list.Asked.SelectMany(asked => model.Problems("GetProducts", asked.Body)));
@@ -46,16 +46,16 @@ public sealed class PricesTests : IDisposable
     }
 
     [Fact]
-    public async Task Answer_OfAwsOwnExample_IsRead()
+    public async Task Response_FromTheAwsExample_IsRead()
     {
         var offer = $"{ApiModel.Example("pricing", "GetProducts")["output"]!["PriceList"]![0]}";
         var product = Product.VolumeGiB with { Usage = "EBS:VolumeUsage.piops" };
 
-        Assert.Equal(0.138m, (await AskAsync(new(offer), product)).Of(product));
+        Assert.Equal(0.138m, (await QueryAsync(new(offer), product)).Of(product));
     }
 
     [Fact]
-    public async Task Answer_OnSeveralPagesWithLookAlikes_GivesTheMonthOfEachProduct()
+    public async Task Response_OnSeveralPagesWithSimilarProducts_YieldsEachMonthlyPrice()
     {
         FakePriceList list = new(
             Offer("EUW2-Outposts-LoadBalancerUsage", "Hrs", ("0", "9")),
@@ -69,7 +69,7 @@ public sealed class PricesTests : IDisposable
         Product[] products =
             [Product.LoadBalancer, Product.VolumeMiBs, Product.Metric, Product.Key, Product.HostedZone, Product.Instance("r7g.large")];
 
-        var prices = await AskAsync(list, products);
+        var prices = await QueryAsync(list, products);
 
         Assert.Equal([14.6m, 0.05m, 0.31m, 1.5m, 0.6m, 146m], products.Select(prices.Of));
         Assert.Equal((Region, "AWS's Price List as of 2026-09-01"), (prices.Region, prices.Source));
@@ -83,7 +83,7 @@ public sealed class PricesTests : IDisposable
     {
         var offers = listed.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(usd => Offer("KMS-Keys", "Keys", ("0", usd)));
 
-        var prices = await AskAsync(new([Gp3, .. offers]), Product.Key, Product.VolumeGiB);
+        var prices = await QueryAsync(new([Gp3, .. offers]), Product.Key, Product.VolumeGiB);
 
         Assert.Equal((null, 0.0928m), (prices.Of(Product.Key), prices.Of(Product.VolumeGiB)));
     }
@@ -104,7 +104,7 @@ public sealed class PricesTests : IDisposable
     }
 
     [Fact]
-    public async Task Request_WhereAwsIsPlayed_StaysOnThisMachine()
+    public async Task Request_WhereAwsIsSimulated_StaysOnThisMachine()
     {
         using var list = new FakePriceList();
 
@@ -119,18 +119,18 @@ public sealed class PricesTests : IDisposable
     [InlineData(400, """{ "__type": "ThrottlingException", "message": "Rate exceeded" }""", "ThrottlingException: Rate exceeded")]
     [InlineData(502, "<html>", "the response is not a price list")]
     [InlineData(200, """{ "PriceList": ["[]"] }""", "the response is not a price list")]
-    public async Task List_ThatFails_GivesWayToTheTableAndSaysWhy(int status, string answer, string why)
+    public async Task List_ThatFails_FallsBackToTheTableAndReportsWhy(int status, string answer, string why)
     {
-        var prices = await AskAsync(Answering((HttpStatusCode)status, answer), Product.VolumeGiB);
+        var prices = await QueryAsync(Answering((HttpStatusCode)status, answer), Product.VolumeGiB);
 
         Assert.Equal((0.08m, "us-east-1"), (prices.Of(Product.VolumeGiB), prices.Region));
         Assert.Equal($"{TheTable} (pricing:GetProducts: {why})", prices.Source);
     }
 
     [Fact]
-    public async Task List_WithoutAnAnswerInTime_GivesWayToTheTable()
+    public async Task List_ThatTimesOut_FallsBackToTheTable()
     {
-        var prices = await AskAsync(new() { Instead = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
+        var prices = await QueryAsync(new() { Instead = _ => throw new TaskCanceledException() }, Product.VolumeGiB);
 
         Assert.Equal($"{TheTable} (pricing:GetProducts: the request timed out)", prices.Source);
     }
@@ -138,14 +138,14 @@ public sealed class PricesTests : IDisposable
     [Fact]
     public async Task Cache_ForAWeek_ServesWithoutAnAccount()
     {
-        await AskAsync(new(Gp3), Product.VolumeGiB);
+        await QueryAsync(new(Gp3), Product.VolumeGiB);
         _clock.Now += TimeSpan.FromDays(6);
         using var unasked = new FakePriceList();
 
         var cached = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB], default, "no account", unasked);
         var more = await Prices.ForAsync(Settings, _clock, [Product.VolumeGiB, Product.Key], default, "no account", unasked);
         _clock.Now += TimeSpan.FromDays(1);
-        var renewed = await AskAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
+        var renewed = await QueryAsync(new(Gp3.Replace("0.0928", "0.1", StringComparison.Ordinal)), Product.VolumeGiB);
 
         Assert.Empty(unasked.Asked);
         Assert.Equal((0.0928m, "AWS's Price List as of 2026-09-01"), (cached.Of(Product.VolumeGiB), cached.Source));
@@ -154,10 +154,10 @@ public sealed class PricesTests : IDisposable
     }
 
     [Fact]
-    public async Task AnswerAndCache_Damaged_NeverFailAndNeverGiveZero()
+    public async Task ResponseAndCache_Damaged_NeverFailAndNeverReturnZero()
     {
         var (random, cache) = (new Random(1), Path.Combine(_root.Path, ".nuke", "temp", "prices", $"{Region}.json"));
-        await AskAsync(new(Gp3), Product.VolumeGiB);
+        await QueryAsync(new(Gp3), Product.VolumeGiB);
         var cached = await File.ReadAllTextAsync(cache);
         string[] pieces = ["", "0", "-", "null", "\"", "{}", "[]", "9e99", new('9', 40), "\\ud800"];
         string Damage(string text) => random.Next(text.Length) is var at
@@ -167,7 +167,7 @@ public sealed class PricesTests : IDisposable
         for (var round = 0; round < 500; round++)
         {
             await File.WriteAllTextAsync(cache, Damage(cached));
-            Assert.True((await AskAsync(new(Damage(Gp3)), Product.VolumeGiB)).Of(Product.VolumeGiB) is null or > 0);
+            Assert.True((await QueryAsync(new(Damage(Gp3)), Product.VolumeGiB)).Of(Product.VolumeGiB) is null or > 0);
         }
     }
 
@@ -181,6 +181,6 @@ public sealed class PricesTests : IDisposable
         Assert.Null(Prices.Table.Of(Product.Instance("x2idn.large")));
     }
 
-    private Task<Prices> AskAsync(FakePriceList list, params Product[] products) =>
+    private Task<Prices> QueryAsync(FakePriceList list, params Product[] products) =>
         Prices.ForAsync(Settings, _clock, products, default, wire: list);
 }

@@ -156,7 +156,7 @@ public sealed class StagesEndToEndTests : IAsyncDisposable
         var settings = await StartAsync(docker, "linux/amd64+linux/arm64");
         var built = await BuildAsync(StageResult.Changed);
         await PushAsync(built with { Tag = built.Parts[0].Tag, Parts = [built.Parts[0]] });
-        Assert.Null((await new PlannedImage(context!).LookAsync(Cancellation)).Digest);
+        Assert.Null((await new PlannedImage(context!).FindInRegistryAsync(Cancellation)).Digest);
 
         var (push, image) = await PushAsync(built);
 

@@ -36,9 +36,9 @@ internal static class GuardDays
             Begins = "Deploy",
             Prints = ["bootstrapped: restored from the cluster's UUID", "3 slots rolled"],
             NeverPrints = ["somebody", "there is no data yet", "first deployment"],
-            Afterwards = lab => ParameterLosses.RequireWholeAsync(lab, "in the end"),
+            Afterwards = lab => ParameterLosses.RequireHealthyAsync(lab, "in the end"),
         },
-        new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.PlayEachAsync)
+        new("each-parameter-lost", "each SSM parameter is deleted in turn", ParameterLosses.RunEachAsync)
         {
             IsLong = true,
             Parameters =
@@ -103,7 +103,7 @@ internal static class GuardDays
         await lab.FillAsync("notes", Lab.BookCount, replicas: 0);
         await lab.MustAsync("Snapshot");
         await lab.LoseVolumesAsync("es-a1");
-        await lab.UntilCalmAsync();
+        await lab.UntilShardsSettleAsync();
         await lab.UntilAsync(status => status is { Health: HealthStatus.Red, Problem.Name: "shards-lost" });
         await lab.StopAsync("es-b1");
 

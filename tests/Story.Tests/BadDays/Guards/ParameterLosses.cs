@@ -31,7 +31,7 @@ internal static partial class ParameterLosses
     [GeneratedRegex("/(bootstrapped|ca-certificate|tls/state|users/[a-z]+)$")]
     private static partial Regex Plain { get; }
 
-    public static async Task PlayEachAsync(Lab lab)
+    public static async Task RunEachAsync(Lab lab)
     {
         await lab.MustAsync("Application --application-name shop");
 
@@ -45,7 +45,7 @@ internal static partial class ParameterLosses
 
             try
             {
-                await PlayAsync(lab, name, before);
+                await RunAsync(lab, name, before);
             }
             catch (Exception failure) when (failure is PromiseBrokenException or StageException)
             {
@@ -58,7 +58,7 @@ internal static partial class ParameterLosses
         Require(broken is [], string.Join('\n', broken));
         Require(played.Count > 20, $"only {played.Count} kinds of parameters were found");
 
-        await PlayWithoutCaAsync(lab);
+        await RunWithoutCaAsync(lab);
 
         // Stop the slot whose certificate and key were deleted, to check that it starts with the new ones.
         await lab.StopAsync("es-a1");
@@ -70,7 +70,7 @@ internal static partial class ParameterLosses
         await aws.Ssm.DeleteParameterAsync(new() { Name = name }, lab.Cancellation);
     }
 
-    public static async Task RequireWholeAsync(Lab lab, string when)
+    public static async Task RequireHealthyAsync(Lab lab, string when)
     {
         var values = await ValuesAsync(lab);
         using var context = new StageContext(lab.Settings, lab.Clock);
@@ -90,12 +90,12 @@ internal static partial class ParameterLosses
         Require(flag == root.ClusterUuid, $"{when}, the flag is {flag}, and the cluster {root.ClusterUuid}");
     }
 
-    private static async Task PlayAsync(Lab lab, string name, SortedDictionary<string, string> before)
+    private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
     {
         await DeleteAsync(lab, name);
         var followed = await new Follower(lab, FromStatus).FollowAsync();
         var when = $"after {string.Join(" → ", followed)}";
-        await RequireWholeAsync(lab, when);
+        await RequireHealthyAsync(lab, when);
 
         var after = await ValuesAsync(lab);
         var isNew = after.TryGetValue(name, out var value) && value != before[name];
@@ -109,7 +109,7 @@ internal static partial class ParameterLosses
 
     private static bool IsCa(string name) => name.StartsWith("/quorum-ca/", StringComparison.Ordinal);
 
-    private static async Task PlayWithoutCaAsync(Lab lab)
+    private static async Task RunWithoutCaAsync(Lab lab)
     {
         var values = await ValuesAsync(lab);
         var ca = values.Keys.Single(IsCa);

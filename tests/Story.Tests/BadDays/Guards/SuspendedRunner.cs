@@ -36,9 +36,9 @@ internal sealed class SuspendedRunner : IClock
 
         var woken = await first;
         Require(tasksWanted == 1, $"the run that woke has stopped {slot} beside another master");
-        Require(!woken.Succeeded && Says(woken, "superseded"), "the run that woke does not say that it is superseded");
-        Require(!Says(woken, "never red") && Says(woken, "HEALTH UNKNOWN"), "the run reports health for the time when it was suspended");
-        Require(second.Succeeded && Says(second, "none lost"), "the second run did not finish the roll");
+        Require(!woken.Succeeded && HasPrinted(woken, "superseded"), "the run that woke does not say that it is superseded");
+        Require(!HasPrinted(woken, "never red") && HasPrinted(woken, "HEALTH UNKNOWN"), "the run reports health that it did not see");
+        Require(second.Succeeded && HasPrinted(second, "none lost"), "the second run did not finish the roll");
 
         void Wake(UpdateServiceRequest update)
         {
@@ -55,7 +55,7 @@ internal sealed class SuspendedRunner : IClock
         if (_asleepBefore.Task.IsCompleted) await _awake.Task;
     }
 
-    private static bool Says(LabRun run, string words) => run.Output.Contains(words, StringComparison.Ordinal);
+    private static bool HasPrinted(LabRun run, string words) => run.Output.Contains(words, StringComparison.Ordinal);
 
     private static void OnUpdate(StageContext context, Action<UpdateServiceRequest> hold) =>
         ((AmazonServiceClient)context.Aws.Ecs).BeforeRequestEvent += (_, call) =>

@@ -26,7 +26,7 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
     ];
 
     /// <summary>Settings that Elasticsearch generates for each index.</summary>
-    private static readonly string[] MadeUp = ["index.uuid", "index.history.uuid", "index.creation_date"];
+    private static readonly string[] GeneratedSettings = ["index.uuid", "index.history.uuid", "index.creation_date"];
 
     /// <summary>Returns the ids of the nodes, certificates and snapshots.</summary>
     public static async Task<List<string>> IdsAsync(Nodes nodes)
@@ -117,7 +117,7 @@ internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
         var indices = await nodes.GetAsync("/_settings?flat_settings=true&expand_wildcards=all");
         foreach (var (index, content) in indices.AsObject())
         {
-            var settings = content!["settings"]!.AsObject().ExceptBy(MadeUp, setting => setting.Key);
+            var settings = content!["settings"]!.AsObject().ExceptBy(GeneratedSettings, setting => setting.Key);
             var lines = settings.Select(setting => $"{setting.Key}={setting.Value}").Order(StringComparer.Ordinal);
             facts.Add($"settings of {index}", string.Join(' ', lines));
             facts.Add($"documents of {index}", await DocumentsAsync(index));

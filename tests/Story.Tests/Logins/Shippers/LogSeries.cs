@@ -39,7 +39,7 @@ internal sealed class LogSeries(Lab lab, string name, Naming naming = Naming.Dat
     public async Task LoseAShardOfAsync(string index)
     {
         await lab.LoseVolumesAsync(await lab.SlotOfAsync(index));
-        await lab.UntilCalmAsync();
+        await lab.UntilShardsSettleAsync();
     }
 
     private async Task<string> WriteAsync()

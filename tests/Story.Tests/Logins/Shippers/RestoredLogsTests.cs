@@ -6,7 +6,7 @@ namespace Quorum.Stories.Logins.Shippers;
 /// <summary>
 /// Restored logs are not deleted by their retention, and accept changes. Some of these scenarios also run as end-to-end tests.
 /// </summary>
-public sealed class RestoredLogsTests : Story
+public sealed class RestoredLogsTests : LabScenario
 {
     private const string Origin = "index.lifecycle.origination_date";
 
@@ -36,7 +36,7 @@ public sealed class RestoredLogsTests : Story
     }
 
     [Fact]
-    public async Task WriteIndex_MendedFromBeforeItsRollover_AgesFromThatRollover()
+    public async Task WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover()
     {
         var logs = new LogSeries(Lab, "aging");
         var index = await logs.BeginAsync(shards: 1, """{"lifecycle":{"data_retention":"7d"},"settings":{"lifecycle.name":"month"}}""");
@@ -61,11 +61,11 @@ public sealed class RestoredLogsTests : Story
 
         var asked = await Lab.RunAsync("RestoreData --restore-indices gauges");
 
-        Assert.Matches($"(?s){WriterLaw.Stop} {index}.*Nothing was changed.*are stopped: .* --confirm", asked.Output);
+        Assert.Matches($"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped: .* --confirm", asked.Output);
     }
 
     [Fact]
-    public async Task Stream_ThatCannotRollOver_IsMendedOnlyAfterItsShippersAreStopped()
+    public async Task Stream_ThatCannotRollOver_IsRepairedOnlyAfterItsShippersAreStopped()
     {
         await new LogSeries(Lab, "events").BeginAsync(shards: 1);
         await Lab.MustAsync("Snapshot");
@@ -79,7 +79,7 @@ public sealed class RestoredLogsTests : Story
 
         var refused = await Lab.RunAsync(logs.Restore);
         Assert.False(refused.Succeeded);
-        Assert.Contains($"{WriterLaw.Stop} r-events", refused.Output);
+        Assert.Contains($"{WriterProperty.Stop} r-events", refused.Output);
 
         await Lab.MustAsync(PrintedAdvice.First(refused.Output)!.Commands[0]);
         await Lab.MustAsync(logs.Restore);

@@ -14,10 +14,10 @@ internal static class MoveTests
     /// <summary>The warning that an 8.x node gives when it reads a mapping with a boost, which some generated 7.17 indices have.</summary>
     private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
 
-    public static readonly IReadOnlyList<RealTrial> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
-    public static readonly IReadOnlyList<RealTrial> Into9 = Sequence("8.17.2", "8.17-9.5", firstSeed: 2000);
+    public static readonly IReadOnlyList<EndToEndTest> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
+    public static readonly IReadOnlyList<EndToEndTest> Into9 = Sequence("8.17.2", "8.17-9.5", firstSeed: 2000);
 
-    private static RealTrial[] Sequence(string from, string pair, int firstSeed, string? plantedWarning = null) =>
+    private static EndToEndTest[] Sequence(string from, string pair, int firstSeed, string? plantedWarning = null) =>
     [
         new($"move-deploy-{pair}", "three nodes to move into", DeployAsync),
         Trial($"move-interrupted-{pair}", "Status names an interrupted round, and its command finishes it",
@@ -28,7 +28,7 @@ internal static class MoveTests
             async lab => new(await new MoveCases(lab, "bills").RestoredLaterAsync())),
         Trial($"move-laws-{pair}", "generated moves keep the four laws",
             lab => WithOldNodeAsync(lab, from, async (old, here) =>
-                new(await GeneratedMove.PlayAsync(lab, old, here, Enumerable.Range(firstSeed, Seeds)))),
+                new(await GeneratedMove.CheckAsync(lab, old, here, Enumerable.Range(firstSeed, Seeds)))),
             plantedWarning),
         Trial($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
             lab => WithOldNodeAsync(lab, from, (old, here) => RefusalsAsync(lab, old, here))),
@@ -36,13 +36,13 @@ internal static class MoveTests
             lab => WithOldNodeAsync(lab, from, async (old, here) => new((await new TimedMove(lab, old, here).ShopAsync()).Saw))),
     ];
 
-    private static async Task<Sight> DeployAsync(Lab lab)
+    private static async Task<EndToEndResult> DeployAsync(Lab lab)
     {
         await lab.MustDeployAsync();
         return new($"three nodes of {lab.Settings.ElasticsearchVersion}");
     }
 
-    private static RealTrial Trial(string name, string promise, Func<Lab, Task<Sight>> play, string? plantedWarning = null) =>
+    private static EndToEndTest Trial(string name, string promise, Func<Lab, Task<EndToEndResult>> play, string? plantedWarning = null) =>
         new(name, promise, async lab =>
         {
             try
@@ -59,7 +59,8 @@ internal static class MoveTests
             PlantedWarning = plantedWarning,
         };
 
-    private static async Task<Sight> WithOldNodeAsync(Lab lab, string version, Func<OldNode, PlainClient, Task<Sight>> play)
+    private static async Task<EndToEndResult> WithOldNodeAsync(
+        Lab lab, string version, Func<OldNode, PlainClient, Task<EndToEndResult>> play)
     {
         Assert.SkipUnless(lab.IsReal, "simulated nodes cannot read a real node's snapshots");
 
@@ -69,7 +70,7 @@ internal static class MoveTests
         return await play(old, here);
     }
 
-    private static async Task<Sight> RefusalsAsync(Lab lab, OldNode old, PlainClient here)
+    private static async Task<EndToEndResult> RefusalsAsync(Lab lab, OldNode old, PlainClient here)
     {
         var shop = new Shop(old.Client);
         await shop.FillAsync(100);

@@ -58,7 +58,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
         _container = created.ID;
         if (Prepare is not null) await Prepare(_container);
         await _engine.Containers.StartContainerAsync(_container, new ContainerStartParameters());
-        await _lab.UntilAsync(AnswersAsync);
+        await _lab.UntilAsync(RespondsAsync);
     }
 
     public async ValueTask DisposeAsync()
@@ -68,7 +68,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
         Client.Dispose();
     }
 
-    private async Task<bool> AnswersAsync()
+    private async Task<bool> RespondsAsync()
     {
         try
         {

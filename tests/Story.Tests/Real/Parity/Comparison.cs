@@ -20,7 +20,7 @@ internal enum Likeness
     Different,
 }
 
-internal sealed record Finding(Likeness Likeness, Login Login, Request Request, Answer Real, Answer Simulated)
+internal sealed record Finding(Likeness Likeness, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
 {
     public bool IsFault => Likeness is not (Likeness.Same or Likeness.RefusedByName);
 
@@ -28,7 +28,7 @@ internal sealed record Finding(Likeness Likeness, Login Login, Request Request, 
 }
 
 /// <summary>Sends each request to a real and a simulated node, and records how the responses compare.</summary>
-internal sealed class Comparison(AskedNode real, AskedNode simulated, Login superuser, CancellationToken cancellation)
+internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Login superuser, CancellationToken cancellation)
 {
     private readonly ConcurrentQueue<Finding> _findings = new();
 
@@ -62,7 +62,7 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
         return new(Judge(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
     }
 
-    private static Likeness Judge(Request request, Answer real, Answer simulated)
+    private static Likeness Judge(Request request, NodeResponse real, NodeResponse simulated)
     {
         if (request.ComparesContent) return HaveSameContent(real, simulated) ? Likeness.Same : Likeness.Different;
         if (simulated.IsNotModelled) return Likeness.RefusedByName;
@@ -80,10 +80,10 @@ internal sealed class Comparison(AskedNode real, AskedNode simulated, Login supe
         return isSameUser && real.MissingRight == simulated.MissingRight ? Likeness.Same : Likeness.Different;
     }
 
-    private static bool HaveSameContent(Answer real, Answer simulated) =>
+    private static bool HaveSameContent(NodeResponse real, NodeResponse simulated) =>
         real.Status == simulated.Status
         && real.ErrorType == simulated.ErrorType
         && (!real.IsSuccess || JsonNode.DeepEquals(real.Fields, simulated.Fields));
 
-    private static string? JsonText(Answer answer, string field) => answer.Field(field)?.ToJsonString();
+    private static string? JsonText(NodeResponse answer, string field) => answer.Field(field)?.ToJsonString();
 }

@@ -33,12 +33,12 @@ internal sealed class Fixture(Comparison both)
     /// </summary>
     private Login ActorLogin => Login.Of(Actor, Password);
 
-    public async Task MakeAsync()
+    public async Task CreateAsync()
     {
         foreach (var index in Indices)
         {
             var settings = new { number_of_replicas = 0, hidden = index == Hidden };
-            await MakeAsync($"/{index}", new { settings });
+            await CreateAsync($"/{index}", new { settings });
             await both.ArrangeAsync(new("PUT", $"/{index}/_doc/1?refresh=true", "{}"));
         }
 
@@ -61,13 +61,13 @@ internal sealed class Fixture(Comparison both)
 
     public async Task<Login> UserAsync(string name, params string[] roles)
     {
-        await MakeAsync($"/_security/user/{name}", new { password = Password, roles });
+        await CreateAsync($"/_security/user/{name}", new { password = Password, roles });
         return Login.Of(name, Password);
     }
 
     public async Task<Login> UserWithRoleAsync(string name, JsonNode role)
     {
-        await MakeAsync($"/_security/role/{name}", role);
+        await CreateAsync($"/_security/role/{name}", role);
         return await UserAsync(name, name);
     }
 
@@ -83,16 +83,16 @@ internal sealed class Fixture(Comparison both)
     /// <summary>Gives the shared test user the specified role, and returns that user's login.</summary>
     public async Task<Login> ActorWithAsync(object role)
     {
-        await MakeAsync($"/_security/role/{Actor}?refresh=false", role);
+        await CreateAsync($"/_security/role/{Actor}?refresh=false", role);
         return ActorLogin with { Name = $"a user with {JsonSerializer.Serialize(role)}" };
     }
 
     /// <summary>Gives the shared test user a built-in role while <paramref name="act"/> runs.</summary>
     public async Task AsBuiltInAsync(string role, Func<Login, Task> act)
     {
-        await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { role } });
+        await CreateAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { role } });
         await act(ActorLogin with { Name = $"a user with the role {role}" });
-        await MakeAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { Actor } });
+        await CreateAsync($"/_security/user/{Actor}?refresh=false", new { roles = new[] { Actor } });
     }
 
     /// <summary>Registers a resource for cleanup, because a test request may create it.</summary>
@@ -104,7 +104,7 @@ internal sealed class Fixture(Comparison both)
         await both.ArrangeAsync(new("DELETE", Keys, """{"name":"parity*"}"""));
     }
 
-    private async Task MakeAsync(string target, object body)
+    private async Task CreateAsync(string target, object body)
     {
         RemoveLater(target.Split('?')[0]);
         await both.ArrangeAsync(new("PUT", target, JsonSerializer.Serialize(body)));

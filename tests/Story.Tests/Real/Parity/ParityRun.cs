@@ -11,14 +11,14 @@ internal static class ParityRun
         $$"""{"cluster":["monitor"],"indices":[{"names":["{{Fixture.Own}}"],"privileges":["monitor"]}]}""";
 
     /// <returns>The routes that were not compared, because the test nodes lack them.</returns>
-    public static async Task<IReadOnlyList<SimulatedRoute>> PlayAsync(Comparison both, IReadOnlyList<SimulatedRoute> routes)
+    public static async Task<IReadOnlyList<SimulatedRoute>> RunAsync(Comparison both, IReadOnlyList<SimulatedRoute> routes)
     {
         var lacked = routes.Where(route => RouteSamples.LackedByTestNodes.Any($"{route}".Contains)).ToList();
         var fixture = new Fixture(both);
         try
         {
             await RestoreCases.RunAsync(both);
-            await fixture.MakeAsync();
+            await fixture.CreateAsync();
             var nobody = await fixture.UserAsync("parity-nobody");
             var viewer = await fixture.UserAsync("parity-viewer", "viewer");
             var watcher = await fixture.UserWithRoleAsync("parity-watcher", JsonNode.Parse(WatchesOneIndex)!);

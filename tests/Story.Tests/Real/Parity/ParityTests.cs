@@ -14,20 +14,20 @@ internal static class ParityTests
 {
     private const int MostShown = 20, Turns = 4;
 
-    public static readonly RealTrial SameAnswers = new(
+    public static readonly EndToEndTest SameResponses = new(
         "parity",
         "simulated nodes allow and deny what real ones do, and refuse by name what they lack",
-        lab => SameAnswersAsync(lab, (_, _) => true));
+        lab => SameResponsesAsync(lab, (_, _) => true));
 
     /// <summary>
     /// Tests a sample of the read-only routes. Routes that write cannot be sampled, because some of them undo the changes of others.
     /// </summary>
-    public static readonly RealTrial Share = new(
+    public static readonly EndToEndTest Share = new(
         "parity-share",
         "parity, for restores, logins, and a share of the routes that read",
-        lab => SameAnswersAsync(lab, (route, place) => route.Reads && SampleSeed.HasTurn(place, Turns)));
+        lab => SameResponsesAsync(lab, (route, place) => route.Reads && SampleSeed.HasTurn(place, Turns)));
 
-    private static async Task<Sight> SameAnswersAsync(Lab lab, Func<SimulatedRoute, int, bool> isPlayed)
+    private static async Task<EndToEndResult> SameResponsesAsync(Lab lab, Func<SimulatedRoute, int, bool> isRun)
     {
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
@@ -35,13 +35,13 @@ internal static class ParityTests
         await using var beside = await Lab.OpenAsync(sameVersion, Place.Process);
         await beside.MustDeployAsync();
 
-        using var real = await WayIn.OpenAsync(lab);
-        using var simulated = await WayIn.OpenAsync(beside);
+        using var real = await NodeConnection.OpenAsync(lab);
+        using var simulated = await NodeConnection.OpenAsync(beside);
         var superuser = new Login("elastic", real.Superuser, simulated.Superuser);
         var both = new Comparison(new(real.Http, real.Node), new(simulated.Http, simulated.Node), superuser, lab.Cancellation);
 
-        var routes = (await RoutesAsync(beside)).Where(isPlayed);
-        var lacked = await ParityRun.PlayAsync(both, [.. routes]);
+        var routes = (await RoutesAsync(beside)).Where(isRun);
+        var lacked = await ParityRun.RunAsync(both, [.. routes]);
 
         var counts = ParityRun.Counts(both.Findings);
         var faults = both.Findings.Where(finding => finding.IsFault).OrderBy(finding => finding.Likeness).ToList();
@@ -61,9 +61,9 @@ internal static class ParityTests
 
     /// <param name="Http">A client without credentials. Each request sets its own.</param>
     /// <param name="Superuser">The <c>Authorization</c> header for the user <c>elastic</c>.</param>
-    private sealed record WayIn(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
+    private sealed record NodeConnection(HttpMessageInvoker Http, Uri Node, string Superuser) : IDisposable
     {
-        public static async Task<WayIn> OpenAsync(Lab lab)
+        public static async Task<NodeConnection> OpenAsync(Lab lab)
         {
             using var context = new StageContext(lab.Settings, lab.Clock);
             var cluster = await context.ReadClusterAsync(lab.Cancellation);

@@ -5,7 +5,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>The pipeline's Elasticsearch roles as an earlier release defined them, before their permissions were reduced.</summary>
 internal static class ReleasedRoles
 {
-    private static readonly string[] Looking =
+    private static readonly string[] ReadOnly =
     [
         "monitor", "monitor_snapshot", "read_ilm", "read_slm", "cluster:admin/shutdown/get", "cluster:admin/xpack/deprecation/info",
         "cluster:admin/migration/get_system_feature",
@@ -29,10 +29,10 @@ internal static class ReleasedRoles
 
     public static readonly ClusterRole[] All =
     [
-        new("quorum_deploy", [.. Looking, .. Definitions, .. Deploying],
+        new("quorum_deploy", [.. ReadOnly, .. Definitions, .. Deploying],
             [new("*", ["monitor", "view_index_metadata", "maintenance"], Restricted: true), new("quorum-*", ["manage", "read", "write"])]),
-        new("quorum_smoke", [.. Looking, .. Definitions], [new("*", ["monitor", "view_index_metadata"], Restricted: true)]),
-        new("quorum_drill", [.. Looking, .. Drilling],
+        new("quorum_smoke", [.. ReadOnly, .. Definitions], [new("*", ["monitor", "view_index_metadata"], Restricted: true)]),
+        new("quorum_drill", [.. ReadOnly, .. Drilling],
             [new("*", ["monitor", "view_index_metadata", "read", "maintenance"]), new("quorum-*", ["manage", "read"])]),
         new("quorum_metrics", ["monitor"], []),
     ];

@@ -9,14 +9,14 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Checks each of Quorum's roles against every action that a real node supports.</summary>
 internal static class RoleActionTests
 {
-    public static readonly RealTrial Listed = new(
+    public static readonly EndToEndTest Listed = new(
         "role-actions", "Deploy narrows the roles of an earlier release; each then has the actions of its list, and no other", RunAsync);
 
     /// <param name="Role">The role's name in <c>actions.txt</c>.</param>
     /// <param name="OwnIndex">An index that the role is meant to use.</param>
     private sealed record Holder(string Role, string User, string OwnIndex);
 
-    private static async Task<Sight> RunAsync(Lab lab)
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         var actions = await NodeActions.ListAsync(lab);
@@ -24,11 +24,11 @@ internal static class RoleActionTests
 
         foreach (var role in ReleasedRoles.All)
             await node.ReadAsync(UserRequests.Superuser, $"PUT /_security/role/{role.Name} {role.ToJson().ToJsonString()}");
-        await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Wide));
+        await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Wide));
         var before = await GrantsAsync(node, holders, actions);
 
         await lab.MustDeployAsync();
-        await node.UserAsync(Account.Application("till").WithRights(ApplicationRights.Narrow));
+        await node.UserAsync(Account.Application("till").WithPermissions(ApplicationRights.Narrow));
         var after = await GrantsAsync(node, holders, actions);
 
         // The list covers all Elasticsearch versions, so it includes actions that these nodes lack.
@@ -47,7 +47,7 @@ internal static class RoleActionTests
         var holders = new List<Holder>();
         foreach (var (use, _) in ClusterRoles.All) holders.Add(new(ClusterRoles.Of(use), await node.UserAsync(use), "quorum-1"));
 
-        var rollsOver = Account.Application("diary").WithRights(ApplicationRights.Rollover);
+        var rollsOver = Account.Application("diary").WithPermissions(ApplicationRights.Rollover);
         holders.Add(new("application", await node.UserAsync(Account.Application("till")), "till-1"));
         holders.Add(new("rollover", await node.UserAsync(rollsOver), "diary-1"));
         holders.Add(new("reader", await node.UserAsync(Account.Reader("rita", ["till-*"])), "till-1"));

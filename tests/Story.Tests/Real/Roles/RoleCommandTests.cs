@@ -6,7 +6,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Checks that Quorum's least-privilege roles allow every request that its commands send.</summary>
 internal static partial class RoleCommandTests
 {
-    public static readonly RealTrial Unrefused =
+    public static readonly EndToEndTest Unrefused =
         new("role-commands", "the commands that use Quorum's own users get no 403, with a cluster/ to apply and to remove", RunAsync);
 
     private static readonly Dictionary<string, string> Declared = new()
@@ -18,7 +18,7 @@ internal static partial class RoleCommandTests
         ["index-templates/plays.yml"] = "index_patterns: [plays-*]\ncomposed_of: [part]",
     };
 
-    private static async Task<Sight> RunAsync(Lab lab)
+    private static async Task<EndToEndResult> RunAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/sonnets");

@@ -8,7 +8,7 @@ namespace Quorum.Stories.Real.Roles;
 /// <summary>Checks the manual's claims about each role by sending requests that could disprove them.</summary>
 internal static partial class RoleTests
 {
-    public static readonly IReadOnlyList<RealTrial> All =
+    public static readonly IReadOnlyList<EndToEndTest> All =
     [
         RoleActionTests.Listed,
         new("role-smoke", "the smoke and metrics users get what their scripts and the manual ask for, and no document", SmokeAsync),
@@ -18,7 +18,7 @@ internal static partial class RoleTests
     ];
 
     /// <summary>The role tests for the next major version, which has more actions. The first test creates the cluster.</summary>
-    public static readonly IReadOnlyList<RealTrial> OnNextMajor =
+    public static readonly IReadOnlyList<EndToEndTest> OnNextMajor =
     [
         new("role-cluster-9", $"three nodes of {Lab.NextMajor} form one cluster", RollTests.FirstAsync),
         .. All.Select(test => test with { Name = $"{test.Name}-9" }),
@@ -26,7 +26,7 @@ internal static partial class RoleTests
 
     private const string AllValues = """{"query":{"prefix":{"iban.keyword":{"value":"","rewrite":"scoring_boolean"}}}}""";
 
-    private static async Task<Sight> SmokeAsync(Lab lab)
+    private static async Task<EndToEndResult> SmokeAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.Add("/billing-1");
@@ -44,15 +44,15 @@ internal static partial class RoleTests
         var monitoring = await node.UserAsync(Account.Monitoring("gauge"));
         await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], refused);
 
-        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/report.sh", AskedBySlot());
-        var ofTheManual = Requests("docs/access.md", AskedByCurl());
+        var ofTheAlarms = Requests("src/Quorum.Infra/userdata/report.sh", RequestedBySlot());
+        var ofTheManual = Requests("docs/access.md", RequestedByCurl());
         string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
         await node.RequireAllowedAsync(metrics, ofTheAlarms);
         await node.RequireAllowedAsync(smoke, [.. ofTheManual, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
         return new($"{refused.Length} ways to a document are refused; the {ofTheAlarms.Count} requests of the alarms work");
     }
 
-    private static async Task<Sight> ApplicationAsync(Lab lab)
+    private static async Task<EndToEndResult> ApplicationAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(["/store-1", "/store-2", "/store-3", "/billing-3", "/billing-4", "/billing-5", "/billing-6", "/billing-7"]);
@@ -88,12 +88,12 @@ internal static partial class RoleTests
         ];
         await node.RequireRefusedAsync([store], refused);
 
-        await node.UserAsync(Account.Application("store").WithRights(ApplicationRights.Rollover));
+        await node.UserAsync(Account.Application("store").WithPermissions(ApplicationRights.Rollover));
         await node.RequireAllowedAsync(store, ["POST /store-day/_rollover/store-3"]);
         return new($"{usual.Length} usual requests work, {refused.Length} are refused, and rollover works on request");
     }
 
-    private static async Task<Sight> DeployAsync(Lab lab)
+    private static async Task<EndToEndResult> DeployAsync(Lab lab)
     {
         await using var node = await UserRequests.OpenAsync(lab);
         node.Leftovers.AddRange(
@@ -136,8 +136,8 @@ internal static partial class RoleTests
     private static partial Regex ShellSum();
 
     [GeneratedRegex("""\$\(ask ['"]?(?<path>_[^'" )]+)""")]
-    private static partial Regex AskedBySlot();
+    private static partial Regex RequestedBySlot();
 
     [GeneratedRegex("""build\.sh Curl "?/(?<path>_[^"\s]+)""")]
-    private static partial Regex AskedByCurl();
+    private static partial Regex RequestedByCurl();
 }

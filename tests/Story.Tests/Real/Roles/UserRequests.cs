@@ -7,7 +7,7 @@ using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.Real.Roles;
 
-internal sealed record Answer(HttpStatusCode Status, string Body)
+internal sealed record UserResponse(HttpStatusCode Status, string Body)
 {
     public bool IsSuccess => (int)Status is >= 200 and < 300;
 
@@ -45,7 +45,7 @@ internal sealed class UserRequests(Lab lab, ProvisionedCluster cluster, HttpClie
     }
 
     /// <param name="request">The method, the path and any JSON body, with a space between them.</param>
-    public async Task<Answer> SendAsync(string user, string request)
+    public async Task<UserResponse> SendAsync(string user, string request)
     {
         var parts = request.Split(' ', 3);
         using var message = new HttpRequestMessage(new HttpMethod(parts[0]), parts[1]);

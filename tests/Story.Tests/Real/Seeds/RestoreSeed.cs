@@ -21,14 +21,14 @@ internal sealed class RestoreSeed(int seed, Lab lab)
     /// Creates the end-to-end test for the seeds. The test leaves empty data streams behind, so only another seed's test can reuse its
     /// cluster.
     /// </summary>
-    public static RealTrial TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
+    public static EndToEndTest TrialOf(string name, params int[] seeds) => new(name, Promise, async lab =>
     {
         var seen = new List<string>();
-        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).PlayAsync());
+        foreach (var seed in seeds) seen.Add(await new RestoreSeed(seed, lab).RunAsync());
         return new(string.Join("; ", seen));
     });
 
-    private async Task<string> PlayAsync()
+    private async Task<string> RunAsync()
     {
         lab.Begin(Limit);
         var slots = await lab.OnClusterAsync(cluster => Task.FromResult(cluster.Infra.Slots));
@@ -38,7 +38,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         try
         {
             await history.LiveAsync();
-            return await GetDataBackAsync(client, history);
+            return await RecoverDataAsync(client, history);
         }
         catch (Exception broken)
         {
@@ -57,10 +57,10 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         }
     }
 
-    private async Task<string> GetDataBackAsync(PlainClient client, SeededHistory history)
+    private async Task<string> RecoverDataAsync(PlainClient client, SeededHistory history)
     {
         var lost = await client.LostShardsAsync();
-        var laws = new RestoreLaws(lab, client, history, lost);
+        var laws = new RestoreProperties(lab, client, history, lost);
         var damaged = history.Before.Keys
             .Where(name => lost.Exists(shard => shard.StartsWith($"{name}[", StringComparison.Ordinal)));
         var busy = new BusyClient(lab, client, [.. damaged.Where(name => name[0] != '.')]);
@@ -77,7 +77,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         };
         try
         {
-            await loss.PlayAsync(lab);
+            await loss.RunAsync(lab);
         }
         finally
         {
@@ -95,7 +95,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
 
     /// <summary>Deletes and restores an index whose alias has moved to another index since the snapshot.</summary>
     /// <returns>Null when the seed has no such index.</returns>
-    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreLaws laws)
+    private async Task<string?> RestoreDeletedAsync(PlainClient client, SeededHistory history, RestoreProperties laws)
     {
         var name = history.Indices
             .Find(index => index is { Naming: Naming.MovedAlias or Naming.RolledOver, IsYoung: false })?.First;
@@ -107,7 +107,7 @@ internal sealed class RestoreSeed(int seed, Lab lab)
             Begins = $"RestoreData --restore-indices {name}",
             Afterwards = _ => laws.JudgeRestoredAsync(name),
         };
-        await deletion.PlayAsync(lab);
+        await deletion.RunAsync(lab);
         return name;
     }
 

@@ -208,7 +208,7 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
         }
 
         await lab.LoseVolumesAsync(victim);
-        await lab.UntilCalmAsync();
+        await lab.UntilShardsSettleAsync();
     }
 
     /// <returns>The concrete indices that were read.</returns>

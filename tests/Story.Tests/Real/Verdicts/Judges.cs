@@ -92,12 +92,12 @@ internal sealed class Judges(
     public bool IsUnlisted(string setting)
     {
         var form = ChangeableSettings.For(new(version.Major, version.Minor, version.Patch)).Find(setting);
-        return form is null ? KnownSettings.For(version.Major, version.Minor).TakesOnTrust(setting) : !form.IsKnown;
+        return form is null ? KnownSettings.For(version.Major, version.Minor).AcceptsUnchecked(setting) : !form.IsKnown;
     }
 
     public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
     {
-        var refusals = await new Trial(client, client).RefusalsAsync(changes, new(), cancellation);
+        var refusals = await new WriteValidation(client, client).RefusalsAsync(changes, new(), cancellation);
         return refusals.FirstOrDefault();
     }
 

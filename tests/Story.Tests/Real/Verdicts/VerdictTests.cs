@@ -8,10 +8,10 @@ internal static class VerdictTests
 {
     private const int Seed = 1, Rounds = 40;
 
-    public static readonly RealTrial SameAsTheNode =
+    public static readonly EndToEndTest SameAsTheNode =
         new("verdicts", "Plan accepts a generated definition just if a node does", CompareAsync);
 
-    private static async Task<Sight> CompareAsync(Lab lab)
+    private static async Task<EndToEndResult> CompareAsync(Lab lab)
     {
         using var http = await lab.HttpAsync();
         var run = new VerdictRun(new ElasticsearchClient(http, [http.BaseAddress!]), "quorum", Seed);

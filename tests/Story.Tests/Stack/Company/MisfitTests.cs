@@ -6,10 +6,10 @@ namespace Quorum.Stories.Stack.Company;
 [UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
-public sealed class MisfitTests : CompanyStory
+public sealed class MisfitTests : CompanyScenario
 {
     [Fact]
-    public async Task Deploy_WithAKeyThatMayNotAdmitAutoScaling_IsRefusedBeforeAnythingIsMade()
+    public async Task Deploy_WithAKeyThatMayNotAllowAutoScaling_IsRefusedBeforeAnythingIsCreated()
     {
         await Lab.MustAsync("LocalUp");
         using var clients = new AwsClients(Lab.Settings);

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Stack.Company;
 /// Everything that Quorum creates must comply with the company's account rules. The simulated account checks every resource and API call,
 /// so the tests do not need to list them.
 /// </summary>
-public sealed class ObedienceTests : CompanyStory
+public sealed class ObedienceTests : CompanyScenario
 {
     [Fact]
     [FromNothing]

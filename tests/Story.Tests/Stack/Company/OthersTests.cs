@@ -5,7 +5,7 @@ using Quorum.LocalCloud.Apply;
 namespace Quorum.Stories.Stack.Company;
 
 /// <summary>Tags and resources that other teams add must survive a deployment, and must not make a workflow fail.</summary>
-public sealed class OthersTests : CompanyStory
+public sealed class OthersTests : CompanyScenario
 {
     private const string RobotsKey = "Backup Plan, \"daily\"", TheirVpc = "vpc-0fedcba9876543210";
 

@@ -22,19 +22,19 @@ internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHan
                     && AwsFailures.IsThrottling(response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken));
                 note(wasThrottled);
 
-                var mayPass = wasThrottled || response.StatusCode >= HttpStatusCode.InternalServerError;
-                if (!mayPass || !AwsPace.MayRepeat(repeats, wasThrottled)) return response;
+                var mayBeTransient = wasThrottled || response.StatusCode >= HttpStatusCode.InternalServerError;
+                if (!mayBeTransient || !AwsPace.MayRepeat(repeats, wasThrottled)) return response;
 
                 response.Dispose();
             }
-            catch (HttpRequestException lost) when (MayPass(lost) && AwsPace.MayRepeat(repeats, wasThrottled: false))
+            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsPace.MayRepeat(repeats, wasThrottled: false))
             {
                 // The next iteration retries the request.
             }
         }
     }
 
-    private static bool MayPass(HttpRequestException failure) => failure.HttpRequestError != HttpRequestError.SecureConnectionError;
+    private static bool MayBeTransient(HttpRequestException failure) => failure.HttpRequestError != HttpRequestError.SecureConnectionError;
 
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, CancellationToken cancellation)
     {

@@ -15,8 +15,8 @@ public sealed partial class ElasticsearchClient
         string[] fields = ["id", "name", "username", "creation", "expiration", "invalidated", "metadata"];
         var filter = string.Join(',', fields.Select(field => $"api_keys.{field}"));
 
-        var answer = await GetAsync<WireApiKeys>($"{ApiKeyPath}?filter_path={filter}", cancellation);
-        return answer.ApiKeys ?? [];
+        var response = await GetAsync<WireApiKeys>($"{ApiKeyPath}?filter_path={filter}", cancellation);
+        return response.ApiKeys ?? [];
     }
 
     /// <summary>Creates an API key that this client's user owns. The call is never retried.</summary>
@@ -58,16 +58,16 @@ public sealed partial class ElasticsearchClient
         var call = new ElasticsearchCall(HttpMethod.Delete, ApiKeyPath)
         {
             Body = Json(choice),
-            ReadsItself = [PartialAnswer.ErrorCount],
+            ReadsItself = [PartialResponse.ErrorCount],
         };
-        var answer = await _transport.SendAsync(call, cancellation);
+        var response = await _transport.SendAsync(call, cancellation);
 
         // Elasticsearch responds with 200 even if it could not invalidate some keys, and reports their number in the body.
-        var failed = Parse<WireInvalidation>(answer).ErrorCount;
+        var failed = Parse<WireInvalidation>(response).ErrorCount;
         if (failed == 0) return;
 
         throw new ElasticsearchException(
-            answer.Call, answer.Node, null, "not_invalidated", $"{failed} of the API keys still work");
+            response.Call, response.Node, null, "not_invalidated", $"{failed} of the API keys still work");
     }
 
     private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)

@@ -8,13 +8,13 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
     /// <summary>True if requests are sent through RunCommand. False until a node has responded.</summary>
-    internal bool ByCommands => _transport.Way.IsUsed;
+    internal bool UsesRunCommand => _transport.Way.IsUsed;
 
-    /// <summary>Runs a job on the bastion. <see cref="ByCommands"/> must be true. The job may be retried.</summary>
+    /// <summary>Runs a job on the bastion. <see cref="UsesRunCommand"/> must be true. The job may be retried.</summary>
     /// <param name="path">Identifies the job in error messages.</param>
     internal Task<T> RunJobAsync<T>(string path, BastionJob job, CancellationToken cancellation) =>
         SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.Limit }, cancellation);
 
-    /// <param name="answer">A node's response to <see cref="WholeViewPath"/> or <see cref="BriefViewPath"/>.</param>
-    internal static LocalView ViewOf(string answer) => View(JsonSerializer.Deserialize<WireView>(answer, Format)!);
+    /// <param name="response">A node's response to <see cref="WholeViewPath"/> or <see cref="BriefViewPath"/>.</param>
+    internal static LocalView ViewOf(string response) => View(JsonSerializer.Deserialize<WireView>(response, Format)!);
 }

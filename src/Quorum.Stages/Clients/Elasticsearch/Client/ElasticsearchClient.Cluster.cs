@@ -30,7 +30,7 @@ public sealed partial class ElasticsearchClient
         {
             Waits = time,
             Accepts = [HttpStatusCode.RequestTimeout],
-            ReadsItself = [PartialAnswer.TimedOut],
+            ReadsItself = [PartialResponse.TimedOut],
         };
         return SendAsync<ClusterHealth>(call, cancellation);
     }
@@ -171,14 +171,14 @@ public sealed partial class ElasticsearchClient
 
     internal async Task<NodeSurvey> SurveyAsync(CancellationToken cancellation)
     {
-        var survey = await _transport.Members.SurveyAsync(doubted: null, headStart: TimeSpan.Zero, cancellation);
+        var survey = await _transport.Members.SurveyAsync(failedNode: null, headStart: TimeSpan.Zero, cancellation);
         // A wrong password is no trouble of the cluster.
         return survey.RefusesLogin ? throw _transport.Members.Refusal("GET /_cluster/state", survey) : survey;
     }
 
     /// <returns>The uuid of the cluster whose elected master this node follows; null when it follows none, or does not tell soon.</returns>
     internal async Task<string?> ClusterOfAsync(Uri node, CancellationToken cancellation) =>
-        (await _transport.Only(node).Members.SurveyAsync(doubted: null, headStart: TimeSpan.Zero, cancellation)).Member?.ClusterUuid;
+        (await _transport.Only(node).Members.SurveyAsync(failedNode: null, headStart: TimeSpan.Zero, cancellation)).Member?.ClusterUuid;
 
     internal const string BriefViewPath = "/_cluster/state/master_node,nodes?local=true&filter_path=master_node,nodes.*.name";
 

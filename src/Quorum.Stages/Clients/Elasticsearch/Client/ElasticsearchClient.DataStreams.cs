@@ -10,8 +10,8 @@ public sealed partial class ElasticsearchClient
     internal async Task<bool> RollOverAsync(string stream, CancellationToken cancellation)
     {
         var call = new ElasticsearchCall(HttpMethod.Post, $"/{Escape(stream)}/_rollover", MayRepeat: false) { Waits = BulkTime };
-        var answer = await SendAsync<JsonObject>(call, cancellation);
-        return (bool?)answer["shards_acknowledged"] == true;
+        var response = await SendAsync<JsonObject>(call, cancellation);
+        return (bool?)response["shards_acknowledged"] == true;
     }
 
     /// <summary>Returns whether any node has a write to the index that is in progress or waiting for a shard.</summary>
@@ -19,9 +19,9 @@ public sealed partial class ElasticsearchClient
     {
         // Only shard-level bulk tasks are listed. Their descriptions name the shard, whereas other write tasks would expose documents.
         var path = $"/_tasks?detailed=true&group_by=none&actions={Escape("indices:data/write/bulk[s]")}";
-        var answer = await GetAsync<JsonObject>(path, cancellation);
+        var response = await GetAsync<JsonObject>(path, cancellation);
 
-        var tasks = answer["tasks"] as JsonArray ?? [];
+        var tasks = response["tasks"] as JsonArray ?? [];
         return tasks.Any(task => $"{task!["description"]}".Contains($"index[{index}]", StringComparison.Ordinal));
     }
 

@@ -32,7 +32,7 @@ public sealed partial class ElasticsearchClient
     internal Uri LastMember => Nodes[_transport.Members.Last?.Node ?? 0];
 
     /// <summary>Returns the cluster settings that were set explicitly, under <c>persistent</c> and <c>transient</c>.</summary>
-    internal Task<JsonObject> GivenSettingsAsync(CancellationToken cancellation) =>
+    internal Task<JsonObject> ExplicitSettingsAsync(CancellationToken cancellation) =>
         GetAsync<JsonObject>("/_cluster/settings?flat_settings=true", cancellation);
 
     /// <summary>Validates a template or a pipeline with the simulate API, without storing it.</summary>
@@ -51,8 +51,8 @@ public sealed partial class ElasticsearchClient
             return [];
         }
 
-        var answer = await _transport.SendAsync(new(HttpMethod.Put, path) { Body = Json(body) }, cancellation);
-        var said = answer.Warnings.Where(header => header.StartsWith(simulated, StringComparison.Ordinal));
-        return [.. said.Select(header => header[simulated.Length..].Trim('"'))];
+        var response = await _transport.SendAsync(new(HttpMethod.Put, path) { Body = Json(body) }, cancellation);
+        var warnings = response.Warnings.Where(header => header.StartsWith(simulated, StringComparison.Ordinal));
+        return [.. warnings.Select(header => header[simulated.Length..].Trim('"'))];
     }
 }

@@ -78,7 +78,7 @@ public sealed partial class ElasticsearchClient
         {
             Body = Encoding.UTF8.GetBytes(source),
             // The write is acknowledged although a replica failed: that copy is no longer in sync.
-            ReadsItself = [PartialAnswer.Shards],
+            ReadsItself = [PartialResponse.Shards],
         },
         cancellation);
 
@@ -131,7 +131,7 @@ public sealed partial class ElasticsearchClient
         {
             Body = Encoding.UTF8.GetBytes(string.Concat(lines)),
             ContentType = "application/x-ndjson",
-            ReadsItself = [PartialAnswer.Errors],
+            ReadsItself = [PartialResponse.Errors],
         };
         var answer = await SendAsync<JsonObject>(call, cancellation);
         return

@@ -8,9 +8,9 @@ public sealed partial class ElasticsearchClient
 {
     internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
     {
-        var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
-        var canAllocate = $"{said["can_allocate"]}";
-        var nodes = said["node_allocation_decisions"] as JsonArray ?? [];
+        var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
+        var canAllocate = $"{explanation["can_allocate"]}";
+        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
 
         // The same_shard decider is sorted last. It rejects every node that already has a copy, so it rarely shows the real cause.
         var refusals = from node in nodes
@@ -18,7 +18,7 @@ public sealed partial class ElasticsearchClient
                        where canAllocate == "no" && $"{decider["decision"]}" == "NO"
                        orderby $"{decider["decider"]}" == "same_shard"
                        select decider["explanation"];
-        var reason = refusals.FirstOrDefault() ?? said["allocate_explanation"] ?? "it is being assigned";
+        var reason = refusals.FirstOrDefault() ?? explanation["allocate_explanation"] ?? "it is being assigned";
         var firstLine = $"{reason}".Split('\n')[0];
 
         var inTier = nodes.Where(node => !Refuses(node, "data_tier")).ToList();

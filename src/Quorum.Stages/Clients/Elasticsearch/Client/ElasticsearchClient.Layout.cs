@@ -37,14 +37,14 @@ public sealed partial class ElasticsearchClient
     private const string StoreType = "index.store.type";
     private const string WaitForActive = "index.write.wait_for_active_shards";
     private const string Placement = "index.routing.allocation";
-    private const string MostRetries = "index.allocation.max_retries";
+    private const string MaxRetriesSetting = "index.allocation.max_retries";
     private const int DefaultRetries = 5;
     private const string VotingFields = "cluster_uuid,metadata.cluster_uuid,metadata.cluster_coordination";
 
     private const string LayoutPath = "/_cluster/state/version,master_node,nodes,metadata,routing_table"
         + $"?filter_path=version,state_uuid,master_node,nodes.*.name,{VotingFields}"
         + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
-        + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MostRetries}"
+        + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MaxRetriesSetting}"
         + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
         + $",{EachCopy}.unassigned_info.details"
         + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
@@ -64,8 +64,8 @@ public sealed partial class ElasticsearchClient
     {
         if (known?.StateUuid is not null)
         {
-            var (latest, asked) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
-            if (latest.StateUuid == known.StateUuid) return (known, asked);
+            var (latest, queried) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
+            if (latest.StateUuid == known.StateUuid) return (known, queried);
 
             // Try the node's local cluster state first. Otherwise the master has to send the node the complete state, including all
             // mappings, because filter_path is applied only by the responding node.
@@ -73,7 +73,7 @@ public sealed partial class ElasticsearchClient
             var isUpToDate = local.MasterNode is not null
                 && local.ClusterUuid == latest.ClusterUuid
                 && local.Version >= latest.Version;
-            if (isUpToDate) return (Layout(local), asked);
+            if (isUpToDate) return (Layout(local), queried);
         }
 
         var (state, node) = await GetWithNodeAsync<WireState>(LayoutPath, cancellation);
@@ -93,14 +93,14 @@ public sealed partial class ElasticsearchClient
         var awaitingData = new HashSet<(string, int)>();
         foreach (var (index, routing) in routings.OrderBy(index => index.Key, StringComparer.Ordinal))
         {
-            var mostAttempts = MostAttempts(settings.GetValueOrDefault(index));
+            var maxAttempts = MaxAttempts(settings.GetValueOrDefault(index));
             var inSyncIds = indices.GetValueOrDefault(index)?.InSyncAllocations;
             foreach (var (key, placed) in routing.Shards.OrderBy(shard => ParseNumber(shard.Key)))
             {
                 var shard = ParseNumber(key);
                 copies.AddRange(CopiesOf(state, index, shard, placed));
                 inSync.Add(InSyncOf(index, shard, placed, inSyncIds?.GetValueOrDefault(key) ?? []));
-                failed.AddRange(FailedCopiesOf(state, index, shard, placed, mostAttempts));
+                failed.AddRange(FailedCopiesOf(state, index, shard, placed, maxAttempts));
 
                 var hasHadData = inSyncIds?.GetValueOrDefault(key) is [_, ..];
                 if (hasHadData && placed.All(copy => copy.Node is null)) awaitingData.Add((index, shard));
@@ -118,9 +118,9 @@ public sealed partial class ElasticsearchClient
         };
     }
 
-    private static int MostAttempts(Dictionary<string, string>? settings)
+    private static int MaxAttempts(Dictionary<string, string>? settings)
     {
-        var given = settings?.GetValueOrDefault(MostRetries);
+        var given = settings?.GetValueOrDefault(MaxRetriesSetting);
         var retries = given is null ? DefaultRetries : ParseNumber(given);
         return Math.Max(1, retries);
     }
@@ -144,10 +144,10 @@ public sealed partial class ElasticsearchClient
     }
 
     private static IEnumerable<FailedCopy> FailedCopiesOf(
-        WireState state, string index, int shard, IEnumerable<WireCopy> placed, int mostAttempts) =>
+        WireState state, string index, int shard, IEnumerable<WireCopy> placed, int maxAttempts) =>
         from copy in placed
         let info = copy.UnassignedInfo ?? new()
-        where copy.State == ShardState.Unassigned && info.FailedAttempts >= mostAttempts
+        where copy.State == ShardState.Unassigned && info.FailedAttempts >= maxAttempts
         let names = (info.FailedNodes ?? []).Select(id => NodeNameOf(state, id)!)
         select new FailedCopy(index, shard, [.. names], info.Details ?? "");
 

@@ -7,15 +7,15 @@ namespace Quorum.Elasticsearch;
 // This part supports moving indices from another cluster into this one.
 public sealed partial class ElasticsearchClient
 {
-    private static readonly TimeSpan ShardNumbersLimit = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ShardStatsLimit = TimeSpan.FromSeconds(10);
 
     /// <param name="names">Null selects all indices, except backing indices of data streams and names that begin with a dot.</param>
     internal async Task<Dictionary<string, IndexDescription>> DescribeIndicesAsync(
         IEnumerable<string>? names, CancellationToken cancellation)
     {
         var targets = names is null ? ["*,-.*"] : InBatches(names).Select(Escape);
-        var answers = await Task.WhenAll(targets.Select(some => GetAsync<JsonObject>($"/{some}?{AllFlat}", cancellation)));
-        return answers.SelectMany(answer => answer)
+        var responses = await Task.WhenAll(targets.Select(some => GetAsync<JsonObject>($"/{some}?{AllFlat}", cancellation)));
+        return responses.SelectMany(response => response)
             .Where(index => index.Value!["data_stream"] is null)
             .ToDictionary(index => index.Key, index => Describe(index.Key, index.Value!));
 
@@ -34,9 +34,9 @@ public sealed partial class ElasticsearchClient
     {
         var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
         var pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
-        var wait = new Wait("the shard statistics", ShardNumbersLimit, pauses, Clock);
+        var wait = new Wait("the shard statistics", ShardStatsLimit, pauses, Clock);
         List<ShardFacts> primaries = [];
-        await foreach (var _ in wait.LooksAsync(cancellation))
+        await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
             var listed = await ListPrimariesAsync(open.Values, cancellation);

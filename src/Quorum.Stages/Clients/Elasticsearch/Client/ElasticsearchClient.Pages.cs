@@ -8,7 +8,7 @@ namespace Quorum.Elasticsearch;
 // This part reads all documents of an index or of some shards. The page size adapts to the size of the documents.
 public sealed partial class ElasticsearchClient
 {
-    private const int SampleSize = 16, MostPerPage = 500, MostRestarts = 2;
+    private const int SampleSize = 16, MaxPerPage = 500, MaxRestarts = 2;
     private const string KeepAlive = "5m";
 
     private static readonly TimeSpan PageTime = TimeSpan.FromSeconds(60);
@@ -29,13 +29,13 @@ public sealed partial class ElasticsearchClient
         {
             try
             {
-                return await take(ScrollAsync(query, size, size > 1 ? PageSize.MostBytes : int.MaxValue, cancellation));
+                return await take(ScrollAsync(query, size, size > 1 ? PageSize.MaxBytes : int.MaxValue, cancellation));
             }
             catch (ElasticsearchException large) when (large.Type == ElasticsearchException.TypeTooLarge && size > 1)
             {
                 size = PageSize.Smaller(size);
             }
-            catch (ElasticsearchException lost) when (HasLostItsShard(lost) && restarts < MostRestarts)
+            catch (ElasticsearchException lost) when (HasLostItsShard(lost) && restarts < MaxRestarts)
             {
                 restarts++;
             }
@@ -51,10 +51,10 @@ public sealed partial class ElasticsearchClient
     {
         try
         {
-            var call = PageCall(query.Path(), query.Body(SampleSize), PageSize.MostBytes);
-            var answer = await _transport.SendAsync(call, cancellation);
-            var hits = Parse<WirePage>(answer).Hits?.Hits ?? [];
-            return (hits.Count < SampleSize ? [.. hits] : null, PageSize.Fitting(hits.Count, answer.Bytes.Length, MostPerPage));
+            var call = PageCall(query.Path(), query.Body(SampleSize), PageSize.MaxBytes);
+            var response = await _transport.SendAsync(call, cancellation);
+            var hits = Parse<WirePage>(response).Hits?.Hits ?? [];
+            return (hits.Count < SampleSize ? [.. hits] : null, PageSize.Fitting(hits.Count, response.Bytes.Length, MaxPerPage));
         }
         catch (ElasticsearchException large) when (large.Type == ElasticsearchException.TypeTooLarge)
         {

@@ -119,12 +119,12 @@ public sealed partial class ElasticsearchClient
     /// <summary>Returns Elasticsearch's explanation of why this shard copy is unassigned.</summary>
     public async Task<string> WhyUnassignedAsync(ShardCopy copy, CancellationToken cancellation)
     {
-        var said = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
-        var refusals = from node in said["node_allocation_decisions"] as JsonArray ?? []
+        var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
+        var refusals = from node in explanation["node_allocation_decisions"] as JsonArray ?? []
                        from decider in node["deciders"] as JsonArray ?? []
                        where $"{decider["decision"]}" == "NO" && $"{decider["decider"]}" != "restore_in_progress"
                        select decider["explanation"];
-        var reason = refusals.FirstOrDefault() ?? said["unassigned_info"]?["details"] ?? said["allocate_explanation"];
+        var reason = refusals.FirstOrDefault() ?? explanation["unassigned_info"]?["details"] ?? explanation["allocate_explanation"];
         return $"{reason}".Split('\n')[0];
     }
 

@@ -6,15 +6,15 @@ namespace Quorum.Elasticsearch;
 public sealed partial class ElasticsearchClient
 {
     /// <summary>The paging limit of the synonyms API. Elasticsearch rejects a request for sets or rules beyond this position.</summary>
-    internal const int MostSynonyms = 10_000;
+    internal const int MaxSynonyms = 10_000;
 
     /// <returns>Null before Elasticsearch 8.10. A set without rules may be left out.</returns>
     internal async Task<IReadOnlyList<string>?> SynonymSetNamesAsync(CancellationToken cancellation)
     {
-        var answer = await DefinitionsAsync($"/_synonyms?size={MostSynonyms}", cancellation);
-        if (answer is null) return null;
+        var response = await DefinitionsAsync($"/_synonyms?size={MaxSynonyms}", cancellation);
+        if (response is null) return null;
 
-        var sets = answer["results"] as JsonArray ?? [];
+        var sets = response["results"] as JsonArray ?? [];
         return [.. sets.Select(set => $"{set!["synonyms_set"]}")];
     }
 
@@ -24,11 +24,11 @@ public sealed partial class ElasticsearchClient
     /// <returns>Empty when there is no such set; null before Elasticsearch 8.10.</returns>
     internal async Task<JsonObject?> SynonymSetAsync(string name, CancellationToken cancellation)
     {
-        var answer = await DefinitionsAsync($"/_synonyms/{Escape(name)}?size={MostSynonyms}", cancellation);
-        if (answer?["synonyms_set"] is not JsonArray rules) return answer;
+        var response = await DefinitionsAsync($"/_synonyms/{Escape(name)}?size={MaxSynonyms}", cancellation);
+        if (response?["synonyms_set"] is not JsonArray rules) return response;
 
         var body = new JsonObject { ["synonyms_set"] = rules.DeepClone() };
-        var count = (long?)answer["count"];
+        var count = (long?)response["count"];
         if (count > rules.Count) body["count"] = count;
         return body;
     }

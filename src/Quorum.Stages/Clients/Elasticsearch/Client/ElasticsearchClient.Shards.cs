@@ -15,14 +15,14 @@ public sealed partial class ElasticsearchClient
 
     internal async Task<ShardSearch> SearchForShardAsync(string index, int shard, CancellationToken cancellation)
     {
-        var said = await ExplainAsync(index, shard, primary: true, cancellation);
-        var canAllocate = $"{said["can_allocate"]}";
+        var explanation = await ExplainAsync(index, shard, primary: true, cancellation);
+        var canAllocate = $"{explanation["can_allocate"]}";
         return new(
             shard,
             IsLost: canAllocate == "no_valid_shard_copy",
             IsUndecided: canAllocate is "" or "yes" or "awaiting_info" or "throttled",
-            OutdatedOn: HolderOfACopy(said),
-            Why: $"{said["allocate_explanation"] ?? "it has a primary again"}");
+            OutdatedOn: HolderOfACopy(explanation),
+            Why: $"{explanation["allocate_explanation"] ?? "it has a primary again"}");
     }
 
     /// <summary>Returns true if the shard's replica is only waiting for other recoveries to finish.</summary>
@@ -85,7 +85,7 @@ public sealed partial class ElasticsearchClient
 
     /// <summary>Starts the restore, and does not wait for it.</summary>
     internal Task RestoreIndexAsync(
-        string repository, string snapshot, IndexOrder order, CancellationToken cancellation)
+        string repository, string snapshot, IndexRestoreRequest order, CancellationToken cancellation)
     {
         var body = new JsonObject
         {
@@ -131,12 +131,12 @@ public sealed partial class ElasticsearchClient
             Body = BulkCopyBody(documents),
             ContentType = "application/x-ndjson",
             Waits = BulkTime,
-            ReadsItself = [PartialAnswer.Errors],
+            ReadsItself = [PartialResponse.Errors],
         };
-        var answer = await SendAsync<JsonObject>(call, cancellation);
+        var response = await SendAsync<JsonObject>(call, cancellation);
 
         // A version conflict is ignored. It means that an earlier attempt has already written the document.
-        var items = answer["items"]!.AsArray().Select(item => item!["index"]!);
+        var items = response["items"]!.AsArray().Select(item => item!["index"]!);
         var refused = items.FirstOrDefault(item => (int)item["status"]! is >= 300 and not (int)HttpStatusCode.Conflict);
         if (refused is null) return;
 

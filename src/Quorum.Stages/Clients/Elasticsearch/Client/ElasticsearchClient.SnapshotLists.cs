@@ -10,7 +10,7 @@ public sealed partial class ElasticsearchClient
 {
     internal const string AllSnapshots = "_all";
 
-    private const int HeadsAtFirst = 50, ContentsAtFirst = 8, MostSnapshotsPerPage = 500;
+    private const int HeadsAtFirst = 50, ContentsAtFirst = 8, MaxSnapshotsPerPage = 500;
     private const string NoIndexNames = "index_names";
 
     private const string HeadFields = "next,snapshots.snapshot,snapshots.state,snapshots.version,snapshots.start_time_in_millis"
@@ -84,12 +84,12 @@ public sealed partial class ElasticsearchClient
         while (true)
         {
             var path = $"{list}&size={size}{after}";
-            var answer = withIndices ? await ListAsync(path, cancellation) : await ListHeadsAsync(path, cancellation);
-            var page = Parse<WireListed<T>>(answer);
+            var response = withIndices ? await ListAsync(path, cancellation) : await ListHeadsAsync(path, cancellation);
+            var page = Parse<WireListed<T>>(response);
             foreach (var snapshot in page.Snapshots ?? []) yield return snapshot;
             if (page is not { Next: { } next, Snapshots.Count: > 0 and var count }) yield break;
 
-            size = PageSize.Fitting(count, answer.Bytes.Length, MostSnapshotsPerPage);
+            size = PageSize.Fitting(count, response.Bytes.Length, MaxSnapshotsPerPage);
             after = $"&after={Escape(next)}";
         }
     }

@@ -1,0 +1,81 @@
+using Quorum.Models.Elasticsearch;
+using Quorum.Models.Kernel;
+using Quorum.Rehearsal.Scenarios;
+using Quorum.Rehearsal.World;
+
+namespace Quorum.Rehearsal.Faults;
+
+/// <summary>Generates the scenario's background load: shard relocations, index rollovers and snapshots.</summary>
+internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
+{
+    /// <summary>The ratio between the copy speeds of the fastest and the slowest volume.</summary>
+    private const int RateSpread = 16;
+
+    private static readonly TimeSpan MoveEvery = TimeSpan.FromSeconds(5);
+
+    private readonly SeededRandom _random = world.Random.Fork("weather");
+    private bool _hasEnded;
+
+    public void Begin()
+    {
+        foreach (var volume in world.Nodes.Volumes)
+            volume.BytesPerSecond = (long)(load.SlowestBytesPerSecond * Math.Pow(RateSpread, _random.NextDouble()));
+
+        Repeat(TimeSpan.Zero, MoveEvery, KeepCopiesMoving);
+        if (load.RolloverEverySeconds > 0)
+        {
+            // ILM is simulated only if all nodes stay. The model cannot move a shrink to another node when its node is removed.
+            var keepsItsNodes = world.Scenario is { Reshaping: null, Change: not ChangeKind.MovedData };
+            var rollovers = new Rollovers(world, load.HasLifecycle && keepsItsNodes);
+
+            // With slow recoveries, even an empty copy is slow in the model. Leave time for the cluster to turn green between rollovers.
+            Repeat(MoveEvery, TimeSpan.FromSeconds(load.RolloverEverySeconds + 5 * world.Scenario.RecoverySeconds), rollovers.RollOver);
+        }
+
+        if (load.SnapshotEverySeconds == 0) return;
+
+        var every = TimeSpan.FromSeconds(load.SnapshotEverySeconds);
+        var first = TimeSpan.FromSeconds(load.FirstSnapshotWithinSeconds) * _random.NextDouble();
+        Repeat(first, every, () => world.StartSnapshot(TimeSpan.FromSeconds(load.SnapshotSeconds)));
+    }
+
+    public void End() => _hasEnded = true;
+
+    private void Repeat(TimeSpan first, TimeSpan every, Action action) => world.Queue.After(first, () =>
+    {
+        if (_hasEnded) return;
+
+        action();
+        Repeat(every, every, action);
+    });
+
+    private void KeepCopiesMoving()
+    {
+        if (world.Search.Cluster is not { Master: not null, Indices.Count: > 0 } state) return;
+
+        for (var moves = world.Search.Health(state).Relocating; moves < load.Moves; moves++)
+        {
+            var shard = OneOf(OneOf(state.Indices).Shards);
+
+            // Relocating a primary restarts the recoveries of its replicas. They would never finish if the primary kept moving.
+            if (shard.Copies.Exists(each => each.State is CopyState.Initializing or CopyState.Relocating)) continue;
+
+            var copy = OneOf(shard.Copies);
+            if (!Move(state, copy, OneOf(state.Nodes))) continue;
+
+            // Allocation awareness counts a relocating copy in its target zone, so a second copy may already move into the source zone.
+            var sameZone = state.Nodes.FindAll(node => node.Zone == copy.Node!.Zone);
+            Move(state, OneOf(shard.Copies), OneOf(sameZone));
+        }
+    }
+
+    private bool Move(ClusterState state, ShardCopy copy, ElasticsearchNode target)
+    {
+        if (world.Search.Move(state.Master!, copy, target) != UpdateOutcome.Done) return false;
+
+        world.Trace?.Line($"background load: {copy} moves to {target.Name}");
+        return true;
+    }
+
+    private T OneOf<T>(IReadOnlyList<T> all) => all[_random.Next(all.Count)];
+}

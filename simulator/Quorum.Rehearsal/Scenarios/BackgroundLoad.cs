@@ -1,0 +1,38 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Rehearsal.Scenarios;
+
+/// <summary>
+/// The background load of a healthy cluster. Unlike a fault, it lasts for the entire roll and never suspends an invariant.
+/// </summary>
+/// <param name="Moves">How many shard copies are kept relocating, as during tier migration or rebalancing.</param>
+/// <param name="SnapshotEverySeconds">The interval between snapshots, or 0 for no snapshots.</param>
+/// <param name="SnapshotSeconds">How long each snapshot takes.</param>
+/// <param name="SlowestBytesPerSecond">The minimum copy speed. Each volume has its own speed.</param>
+public sealed record BackgroundLoad(int Moves, double SnapshotEverySeconds, double SnapshotSeconds, long SlowestBytesPerSecond)
+{
+    private const double Share = 0.3;
+
+    /// <summary>The latest start of the first snapshot. The default is early so that even a short roll overlaps with a snapshot.</summary>
+    public double FirstSnapshotWithinSeconds { get; init; } = 300;
+
+    /// <summary>The interval between index rollovers, or 0 for no rollovers.</summary>
+    public double RolloverEverySeconds { get; init; }
+
+    /// <summary>Whether ILM shrinks, downsamples or merges indices that have rolled over.</summary>
+    public bool HasLifecycle { get; init; }
+
+    /// <returns>A random background load, or null (no load) for most seeds.</returns>
+    internal static BackgroundLoad? Draw(SeededRandom random) => random.Chance(Share) ? Any(random) : null;
+
+    internal static BackgroundLoad Any(SeededRandom random)
+    {
+        var every = random.Chance(0.7) ? 60 * random.Next(5, 61) : 0;
+        var busyShare = 0.1 + 0.7 * random.NextDouble();
+        return new(Moves: random.Next(1, 5), every, Math.Round(every * busyShare), SlowestBytesPerSecond: 2L << 20)
+        {
+            RolloverEverySeconds = random.Chance(0.6) ? random.Next(60, 600) : 0,
+            HasLifecycle = random.Chance(0.6),
+        };
+    }
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+
+namespace Quorum.Foundation;
+
+/// <summary>
+/// A run's deadline: the time when its CI job times out or its credentials expire. The run stops itself before the deadline, with every
+/// node running.
+/// </summary>
+/// <param name="what">What happens at the deadline, for use in messages, e.g. <c>the job ends</c>.</param>
+internal sealed class RunDeadline(DateTimeOffset at, string what)
+{
+    public const string JobVariable = "QUORUM_JOB_ENDS", CredentialsVariable = "AWS_CREDENTIAL_EXPIRATION";
+
+    /// <summary>The time that a run needs to clean up, release the lock and write its report.</summary>
+    private static readonly TimeSpan Margin = TimeSpan.FromMinutes(5);
+
+    private static readonly AsyncLocal<RunDeadline?> Running = new();
+
+    /// <summary>The current deadline, or null if none is known. The runner sets it for commands that change a cluster.</summary>
+    public static RunDeadline? Current
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
+
+    public DateTimeOffset StopsAt => at - Margin;
+
+    /// <summary>Whether the run has restarted a slot or copied data. If so, another run can be expected to get further.</summary>
+    public bool HasProgressed { get; set; }
+
+    /// <param name="usesAws">False on the embedded AWS, which does not use the shell's credentials.</param>
+    /// <exception cref="StageException">The job's deadline is not a valid time.</exception>
+    public static RunDeadline? Read(Func<string, string?> variable, bool usesAws)
+    {
+        var text = variable(JobVariable);
+        var job = TimeOf(text);
+        if (job is null && !string.IsNullOrEmpty(text))
+            throw new StageException(
+                $"{JobVariable} is not a valid time.", "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
+
+        // Only session credentials in environment variables set a deadline. Other credentials are renewed automatically.
+        var hasSession = usesAws && !string.IsNullOrEmpty(variable("AWS_SESSION_TOKEN"));
+        var credentials = hasSession ? TimeOf(variable(CredentialsVariable)) : null;
+        if (credentials is { } expiry && !(job <= expiry)) return new(expiry, "the credentials expire");
+
+        return job is { } end ? new(end, "the job ends") : null;
+    }
+
+    /// <param name="work">What the time is needed for.</param>
+    /// <exception cref="OutOfTimeException">The remaining time is shorter than the time needed.</exception>
+    public void Require(DateTimeOffset now, TimeSpan needed, string work)
+    {
+        if (now + needed > StopsAt) throw Stop($"too little time is left for {work}");
+    }
+
+    public OutOfTimeException Stop(string why) => new($"Stopped, because {what} at {Durations.Clock(at)} UTC: {why}.");
+
+    private static DateTimeOffset? TimeOf(string? text)
+    {
+        if (uint.TryParse(text, CultureInfo.InvariantCulture, out var seconds)) return DateTimeOffset.FromUnixTimeSeconds(seconds);
+
+        var isDate = text is { Length: > 10 } && text[4] == '-';
+        return isDate && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
+            ? time
+            : null;
+    }
+}
+
+/// <summary>
+/// Stops a run that is near its deadline. Like Ctrl+C, this does not mean that the work failed, so it is converted to a
+/// <see cref="StageException"/> only after the command has stopped.
+/// </summary>
+internal sealed class OutOfTimeException(string message) : Exception(message)
+{
+    public StageException AsFailure() => new(Message, $"to resume, run {Advice.Again}", this);
+}

@@ -1,0 +1,112 @@
+using Pulumi.Aws.Ec2;
+
+namespace Quorum.Infra.Components;
+
+/// <summary>
+/// An existing VPC and its private subnets, as specified in the configuration. Quorum does not own them and never changes them.
+/// </summary>
+internal sealed class ExistingNetwork
+{
+    public List<ConfigProblem> Problems { get; } = [];
+
+    /// <summary>The VPC's address blocks.</summary>
+    public List<string> Blocks { get; } = [];
+
+    /// <summary>
+    /// The AWS services for which the VPC already has another owner's endpoint with private DNS. A VPC can have only one such endpoint per
+    /// service.
+    /// </summary>
+    public List<string> Served { get; } = [];
+
+    /// <summary>Looks up the VPC and the subnets before anything is planned.</summary>
+    /// <returns>Null if the cluster creates its own network.</returns>
+    public static async Task<ExistingNetwork?> FindAsync(InfraConfig config)
+    {
+        if (config.VpcId.Length == 0) return null;
+
+        var given = new ExistingNetwork();
+        await given.CheckAsync("vpcId", config.VpcId, () => given.InspectVpcAsync(config));
+        foreach (var (index, id) in config.SubnetIds.Index())
+            await given.CheckAsync("subnetIds", id, () => InspectSubnetAsync(config, id, index));
+
+        return given;
+    }
+
+    /// <summary>Records a problem for each unmet requirement, or a single problem if the lookup fails.</summary>
+    private async Task CheckAsync(string key, string id, Func<Task<List<string>>> inspect)
+    {
+        try
+        {
+            var unmet = await inspect();
+            Problems.AddRange(unmet.Select(expectation => new ConfigProblem(key, id, $"expected {expectation}")));
+        }
+        catch (Exception failure)
+        {
+            // The provider's message shows whether the resource is missing or access was denied.
+            Problems.Add(new(key, id, $"the resource cannot be read: {failure.Message}"));
+        }
+    }
+
+    /// <summary>Fills <see cref="Blocks"/> and <see cref="Served"/>, and returns the unmet expectations.</summary>
+    private async Task<List<string>> InspectVpcAsync(InfraConfig config)
+    {
+        var vpc = await GetVpc.InvokeAsync(new() { Id = config.VpcId });
+        var associated = vpc.CidrBlockAssociations.Where(block => block.State == "associated");
+        Blocks.AddRange(associated.Select(block => block.CidrBlock));
+
+        if (config.InterfaceEndpoints)
+        {
+            foreach (var service in Endpoints.Services)
+                if (await IsServedAsync(config, service)) Served.Add(service);
+        }
+
+        if (vpc.EnableDnsSupport && vpc.EnableDnsHostnames) return [];
+        return
+            ["a VPC with enableDnsSupport and enableDnsHostnames, which are needed to resolve the nodes' private DNS names"];
+    }
+
+    /// <summary>Returns the expectations that the subnet does not meet.</summary>
+    private static async Task<List<string>> InspectSubnetAsync(InfraConfig config, string id, int zoneIndex)
+    {
+        var subnet = await GetSubnet.InvokeAsync(new() { Id = id });
+        var zone = config.Zones[zoneIndex];
+
+        var unmet = new List<string>();
+        if (subnet.VpcId != config.VpcId) unmet.Add($"a subnet of {config.VpcId}; it is in {subnet.VpcId}");
+        if (subnet.AvailabilityZone != zone) unmet.Add($"a subnet in {zone}; it is in {subnet.AvailabilityZone}");
+        if (subnet.MapPublicIpOnLaunch) unmet.Add("a private subnet; this subnet assigns public IP addresses to its instances");
+        return unmet;
+    }
+
+    private static async Task<bool> IsServedAsync(InfraConfig config, string service)
+    {
+        var name = Endpoints.NameOf(config, service);
+        var tags = new Dictionary<string, string> { ["quorum:cluster"] = config.ClusterName };
+
+        var ours = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, Tags = tags };
+        var clusterHasItsOwn = await HasPrivateNamesAsync(ours) is not null;
+        if (clusterHasItsOwn) return false;
+
+        var anyAvailable = new GetVpcEndpointArgs { VpcId = config.VpcId, ServiceName = name, State = "available" };
+        return await HasPrivateNamesAsync(anyAvailable) is true;
+    }
+
+    /// <returns>Null when there is no such endpoint.</returns>
+    private static async Task<bool?> HasPrivateNamesAsync(GetVpcEndpointArgs wanted)
+    {
+        // The provider can only look up exactly one endpoint. It throws when it finds none or several.
+        try
+        {
+            var endpoint = await GetVpcEndpoint.InvokeAsync(wanted);
+            return endpoint.PrivateDnsEnabled;
+        }
+        catch (Exception none) when (none.Message.Contains("no matching EC2 VPC Endpoint", StringComparison.Ordinal))
+        {
+            return null;
+        }
+        catch (Exception many) when (many.Message.Contains("multiple EC2 VPC Endpoints", StringComparison.Ordinal))
+        {
+            return true;
+        }
+    }
+}

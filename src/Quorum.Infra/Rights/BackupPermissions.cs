@@ -1,0 +1,72 @@
+using Quorum.Infra.Components;
+using Quorum.Infra.Config;
+using static Quorum.Infra.Components.Policy;
+
+namespace Quorum.Infra.Rights;
+
+/// <summary>
+/// The permissions for the backup bucket and its KMS key. Cross-account access needs each permission twice: in the role's policy, and in
+/// the bucket policy or key policy.
+/// </summary>
+internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
+{
+    /// <summary>
+    /// Allows use of the key only through S3. This condition is only in the key policy, because the roles' permissions boundary has no room
+    /// for it.
+    /// </summary>
+    private static readonly (string, string, string[]) ThroughS3 = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
+
+    /// <returns>Null if no backup bucket is configured.</returns>
+    public static BackupPermissions? Of(InfraConfig config) => config.Snapshots.Bucket is { } bucket ? new(config, bucket) : null;
+
+    public Statement[] OfTheNodes => [.. OnTheBucket, .. When(config.BackupKey != "", OnTheKey([config.BackupKey]))];
+
+    public Statement OfTheCheck => Allow("ChecksThatBackupsHaveVersions", "s3:GetBucketVersioning", [bucket.Arn]);
+
+    /// <summary>The statements to add to the bucket's policy.</summary>
+    public string BucketPolicy => Document(
+    [
+        .. OnTheBucket.Select(statement => For(statement, TaskRole)),
+        For(Allow("ChecksAndFindsBackups", "s3:GetBucketVersioning ListBucket", [bucket.Arn]), role: null),
+        For(Destroying with { Effect = "Deny" }, config.IamArn("role", "*")),
+    ]);
+
+    /// <summary>The statement to add to the key policy, or null if the bucket uses S3-managed encryption.</summary>
+    public string? KeyPolicy => config.BackupKey == "" ? null : Document(For(OnTheKey(["*"], ThroughS3), TaskRole));
+
+    private string TaskRole => config.IamArn("role", "task");
+
+    private Statement[] OnTheBucket =>
+    [
+        Allow("FindsItsBackups", "s3:GetBucketLocation ListBucket ListBucketMultipartUploads ListBucketVersions", [bucket.Arn]),
+        Allow("ReadsItsPredecessors", "s3:GetBucketLocation GetObject ListBucket", [bucket.Arn, $"{bucket.Arn}/{config.ClusterName}/*"]),
+        Writing($"{bucket.Arn}/{BackupBucket.FolderStart(config.ClusterName, config.AccountId, config.Region)}*"),
+    ];
+
+    private Statement Destroying => Allow(
+        "DestroysNothingForGood",
+        "s3:DeleteBucket DeleteBucketPolicy DeleteObjectVersion PutBucketPolicy PutBucketVersioning PutLifecycleConfiguration",
+        [bucket.Arn, $"{bucket.Arn}/*"]);
+
+    /// <summary>
+    /// Allows writing objects. Includes PutObjectAcl, because each upload sets an ACL that gives the bucket's owner control.
+    /// </summary>
+    public static Statement Writing(string objects) => Allow(
+        "WritesOnlyItsOwnFolder",
+        "s3:AbortMultipartUpload DeleteObject GetObject ListMultipartUploadParts PutObject PutObjectAcl",
+        [objects]);
+
+    private static Statement OnTheKey(string[] resources, params (string, string, string[])[] when) =>
+        Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);
+
+    /// <summary>
+    /// Adapts a statement for a bucket policy or key policy. The principal is the account, and a condition selects the role, because a role
+    /// used as a principal must already exist and loses access if it is recreated. The Sid is made unique to this cluster.
+    /// </summary>
+    private Statement For(Statement statement, string? role) => statement with
+    {
+        Because = statement.Because + string.Concat($"{config.ClusterName}{config.AccountId}{config.Region}".Where(char.IsLetterOrDigit)),
+        Principal = ("AWS", $"arn:aws:iam::{config.AccountId}:root"),
+        Conditions = role is null ? statement.Conditions : [.. statement.Conditions, ("ArnLike", "aws:PrincipalArn", [role])],
+    };
+}

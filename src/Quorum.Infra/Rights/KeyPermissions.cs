@@ -1,0 +1,52 @@
+using Quorum.Infra.Components;
+using static Quorum.Infra.Components.Policy;
+
+namespace Quorum.Infra.Rights;
+
+/// <summary>What the policy of a cluster's KMS key must allow. In a key's policy, the resource * means the key itself.</summary>
+internal static class KeyPermissions
+{
+    public const string LogGroupCondition = "kms:EncryptionContext:aws:logs:arn";
+
+    private const string UseOfAKey =
+        "kms:Encrypt Decrypt ReEncryptFrom ReEncryptTo GenerateDataKey GenerateDataKeyWithoutPlaintext DescribeKey";
+
+    public static string OfOwnKey(InfraConfig config) => Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
+
+    /// <summary>Returns a complete policy for an existing key that this stack does not manage. The key may be in another account.</summary>
+    public static string OfGivenKey(InfraConfig config, string key) =>
+        Document([Administration(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
+
+    /// <summary>
+    /// Lets the cluster's account use the key. The roles' IAM policies restrict access further, but have no effect without this statement.
+    /// </summary>
+    public static Statement Roles(InfraConfig config)
+    {
+        var statement = Allow("TheClustersRolesAsTheirPoliciesAllow", $"{UseOfAKey} CreateGrant RetireGrant", ["*"]);
+        return statement with { Principal = ("AWS", RootOf(config.AccountId)) };
+    }
+
+    public static Statement Logs(InfraConfig config)
+    {
+        var logGroups = config.Arn("logs", $"log-group:/quorum/{config.ClusterName}/*");
+        var statement = Allow("LogGroupsOfThisClusterOnly", UseOfAKey, ["*"], ("ArnLike", LogGroupCondition, [logGroups]));
+        return statement with { Principal = ("Service", $"logs.{config.Region}.amazonaws.com") };
+    }
+
+    public static Statement[] AutoScaling(InfraConfig config)
+    {
+        // Match the Auto Scaling role by condition. KMS refuses a principal that does not exist, and a new account gets this role only with
+        // its first Auto Scaling group.
+        (string, string, string[]) isAutoScaling = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
+        var encryptRoots = Allow("AutoScalingEncryptsRootVolumes", UseOfAKey, ["*"], isAutoScaling);
+        var attachRoots = Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],
+            isAutoScaling, ("Bool", "kms:GrantIsForAWSResource", ["true"]));
+        return [encryptRoots with { Principal = ("AWS", "*") }, attachRoots with { Principal = ("AWS", "*") }];
+    }
+
+    // Without this statement nobody could ever change the policy again.
+    private static Statement Administration(string account) =>
+        Allow("TheAccountAdministersItsKey", "kms:*", ["*"]) with { Principal = ("AWS", RootOf(account)) };
+
+    private static string RootOf(string account) => $"arn:aws:iam::{account}:root";
+}

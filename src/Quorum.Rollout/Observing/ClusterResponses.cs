@@ -1,0 +1,40 @@
+namespace Quorum.Rollout.Observing;
+
+/// <summary>
+/// The cluster identity that several responses report. Responses can be combined into one observation only if they describe the same
+/// cluster at the same time, so callers check that first.
+/// </summary>
+/// <param name="Uuids">The cluster UUID from each response that can contain one.</param>
+/// <param name="Master">The elected master, or null when there is none.</param>
+/// <param name="Nodes">The nodes in the node list, identified in the same way as <paramref name="Master"/>.</param>
+/// <param name="Counts">The node count from each response that contains one.</param>
+internal sealed record ClusterResponses(
+    IReadOnlyList<string?> Uuids, string? Master, IReadOnlyList<string> Nodes, IReadOnlyList<int> Counts)
+{
+    /// <summary>How often to try the requests. The responses disagree for a moment whenever a node joins or leaves.</summary>
+    public const int Tries = 3;
+
+    /// <summary>
+    /// True when the node that returned the shard table could also reach the master. Since 9.2, a node responds from its own copy of the
+    /// cluster state, so an isolated node reports an outdated master and shard table for half a minute.
+    /// </summary>
+    public bool IsTableConfirmed { get; init; } = true;
+
+    /// <summary>Why the responses cannot be combined into an observation, or null when they agree.</summary>
+    public string? Disagreement
+    {
+        get
+        {
+            var clusters = Uuids.Where(uuid => !string.IsNullOrEmpty(uuid)).Distinct().ToList();
+            if (clusters.Count > 1) return $"the responses come from different clusters: {string.Join(", ", clusters)}";
+
+            if (Master is null) return "there is no elected master";
+            if (!Nodes.Contains(Master)) return "the cluster's responses disagree: the elected master is not in the list of nodes";
+
+            var counts = Counts.Distinct().ToList();
+            if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
+
+            return IsTableConfirmed ? null : "the shard table comes from a node that did not reach the master";
+        }
+    }
+}

@@ -1,0 +1,18 @@
+using Quorum.Foundation;
+
+namespace Quorum.Rollout.Rules;
+
+/// <summary>Advice that several rules share.</summary>
+internal static class RuleAdvice
+{
+    public const string WatchRecoveries = "watch GET /_cat/recovery?active_only=true; run again to continue";
+
+    /// <summary>Returns the advice to run the command again and skip a rule.</summary>
+    public static string OrSkip(string rule) =>
+        $"or continue without this rule: {Advice.Again.With("--skip-rules", rule)}";
+
+    /// <summary>Returns the request that makes Elasticsearch explain the allocation of a shard copy.</summary>
+    public static string ExplainAllocation(ShardView shard, bool primary) =>
+        "GET /_cluster/allocation/explain "
+        + $$"""{"index":"{{shard.Index}}","shard":{{shard.Number}},"primary":{{(primary ? "true" : "false")}}}""";
+}

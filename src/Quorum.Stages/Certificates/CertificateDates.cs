@@ -1,0 +1,119 @@
+using System.Globalization;
+using Quorum.Cluster.Expiry;
+using Quorum.Cluster.Security;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <param name="Ends">When the node's own certificate expires.</param>
+/// <param name="Https">The validity period of the team's HTTPS certificate on port 9200, or null if the node has none.</param>
+internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateLife? Https)
+{
+    public DateTimeOffset? Started { get; init; }
+
+    /// <summary>True if the slot still has its old certificate, because the second roll of a rotation has not restarted it yet.</summary>
+    public bool HasFormerGeneration { get; init; }
+}
+
+/// <summary>Reports when the cluster's certificates expire and what a deployment must renew. It changes nothing.</summary>
+/// <param name="Slots">The slots that have a service.</param>
+internal sealed record CertificateDates(
+    DateTimeOffset Now, TlsState State, Signing Signed, CertificateLife Ca, IReadOnlyList<SlotCertificates> Slots)
+{
+    /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
+    public const int Parts = 3;
+
+    /// <summary>Certificates newer than this are not signed again, so that frequent rolls do not write to SSM each time.</summary>
+    private static readonly TimeSpan Fresh = CertificateAuthority.NodeValidity / 12;
+
+    /// <summary>Why the team's HTTPS certificate could not be read. Null if it was read, or if there is none.</summary>
+    public string? WhyHttpsIsUnread { get; init; }
+
+    /// <summary>
+    /// The dates of the previous certificates, which a slot uses if it is rolled back. Set only during a rotation's second roll.
+    /// </summary>
+    public Signing? FormerSigned { get; init; }
+
+    public int Generation => State.Certificates;
+
+    public int FormerGeneration => Generation - 1;
+
+    /// <summary>The earliest expiry among the certificates of all nodes and of all revisions that a roll may start.</summary>
+    public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
+
+    public DateTimeOffset NodesEnd => Slots.Select(slot => slot.Ends).Append(Signed.Ends).Min();
+
+    public DateTimeOffset NodesDueFrom => NodesEnd - (CertificateAuthority.NodeValidity / Parts);
+
+    public DateTimeOffset CaDueFrom => DueFrom(Ca.Ends);
+
+    public CertificateLife? Https => Slots.Select(slot => slot.Https).OfType<CertificateLife>().MinBy(life => life.Ends);
+
+    public bool AreNodesDue => Slots.Count > 0 && NodesDueFrom <= Now;
+
+    public bool IsCaDue => CaDueFrom <= Now;
+
+    /// <summary>The certificates in SSM are old enough to be signed again before a roll.</summary>
+    public bool AreStale => Signed.Ends < Now + CertificateAuthority.NodeValidity - Fresh;
+
+    public bool HasHttpsExpired => Https?.Ends <= Now;
+
+    /// <summary>The slots whose node certificate or HTTPS certificate has expired.</summary>
+    public IReadOnlyList<string> ExpiredSlots =>
+        [.. Slots.Where(slot => slot.Ends <= Now || slot.Https?.Ends <= Now).Select(slot => slot.Slot)];
+
+    /// <summary>Describes which certificates have expired and when. Null if none has expired.</summary>
+    public string? Expired
+    {
+        get
+        {
+            if (ExpiredSlots is []) return null;
+
+            (string What, DateTimeOffset? Ends)[] all =
+                [("the nodes' certificates", NodesEnd), ("the CA", Ca.Ends), ("your HTTPS certificate", Https?.Ends)];
+            var expired = all.Where(each => each.Ends <= Now);
+            return string.Join("; ", expired.Select(each => $"{each.What} expired on {ExpiringItem.Day(each.Ends!.Value)}"));
+        }
+    }
+
+    /// <summary>The value of <see cref="TlsState.Renewal"/> with which a deployment would roll.</summary>
+    public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
+
+    public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / Parts);
+
+    /// <summary>Returns the TLS state, updated with the dates of the certificates that are now in SSM.</summary>
+    public TlsState With(CertificateLife stored, int generation)
+    {
+        var isPrevious = generation == FormerGeneration;
+        var starts = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();
+        return isPrevious
+            ? State with { FormerSigned = FormerSigned!.Then(stored, starts) }
+            : State with { Signed = Signed.Then(stored, starts) };
+    }
+
+    /// <summary>Returns the lines that describe certificate renewals in a plan.</summary>
+    /// <param name="rolls">Whether the deployment restarts any slot.</param>
+    public IEnumerable<string> Planned(bool rolls)
+    {
+        if (IsCaDue)
+            yield return $"extend the CA, which expires on {ExpiringItem.Day(Ca.Ends)}; "
+                + "no node restarts for this, but Kibana does if deployed";
+
+        if (AreNodesDue)
+            yield return $"renew the nodes' certificates, which expire on {ExpiringItem.Day(NodesEnd)}; the CA stays the same";
+        else if (rolls && AreStale)
+            yield return "the slots that restart also get renewed certificates from the same CA";
+    }
+
+    /// <returns>Null when nothing has expired.</returns>
+    public StageException? Refusal()
+    {
+        if (Expired is not { } expired) return null;
+
+        var why = $"No slot was touched, because {expired}. A roll needs valid certificates to reach the nodes and let them rejoin.";
+        return new(why, CertificateExpiries.NextStep(this));
+    }
+
+    private static string Label(DateTimeOffset time) => time.UtcDateTime.ToString("s", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,30 @@
+using System.Security.Cryptography.X509Certificates;
+using Quorum.Secrets;
+
+namespace Quorum.Certificates;
+
+/// <summary>Recognises a Quorum CA that a rotation has replaced. A node keeps trusting such a CA until it restarts.</summary>
+internal sealed class ReplacedCas
+{
+    private readonly List<string> _presentNames = [];
+
+    /// <param name="published">The text of <see cref="SecretNames.TrustedCas"/>.</param>
+    public ReplacedCas(string published)
+    {
+        var certificates = new X509Certificate2Collection();
+        certificates.ImportFromPem(published);
+        foreach (var certificate in certificates)
+        {
+            using (certificate)
+            {
+                var name = certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
+                _presentNames.Add($"CN={name},");
+            }
+        }
+    }
+
+    /// <param name="subject">The subject of a certificate that a node trusts but has no key for. This may also be a team's own CA.</param>
+    public bool Include(string subject) =>
+        subject.EndsWith("O=Quorum", StringComparison.Ordinal)
+        && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));
+}

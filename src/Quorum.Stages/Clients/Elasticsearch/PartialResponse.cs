@@ -1,0 +1,111 @@
+using System.Text.Json;
+
+namespace Quorum.Clients.Elasticsearch;
+
+/// <summary>
+/// Detects partial responses. Elasticsearch returns 200 even if some nodes or shards failed, and reports the failures only in fields of the
+/// body. The transport checks every response for these fields.
+/// </summary>
+internal static class PartialResponse
+{
+    public const string Shards = "_shards";
+    public const string TimedOut = "timed_out";
+    public const string Errors = "errors";
+    public const string ErrorCount = "error_count";
+
+    /// <summary>Maps each top-level field to a function that describes the failure in its value, or returns null.</summary>
+    private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
+    {
+        ["_nodes"] = FailedNodes,
+        ["nodes_credentials"] = value => FailedNodes(Child(value, "_nodes")),
+        [Shards] = FailedShards,
+        ["reload_analyzers_details"] = value => FailedShards(Child(value, Shards)) is { } failed ? $"{failed} to load the synonyms" : null,
+        [TimedOut] = When(JsonValueKind.True, "the request timed out"),
+        ["terminated_early"] = When(JsonValueKind.True, "the request was terminated early"),
+        ["acknowledged"] = When(JsonValueKind.False, "not every node confirmed the change in time"),
+        [Errors] = When(JsonValueKind.True, "some of the items failed"),
+        [ErrorCount] = value => Number(value) > 0 ? $"{Number(value)} of the items failed" : null,
+        ["failures"] = value => CountFailures(value, "items"),
+        ["node_failures"] = value => CountFailures(value, "nodes"),
+        ["task_failures"] = value => CountFailures(value, "tasks"),
+    };
+
+    /// <param name="readByCaller">Fields to ignore because the caller checks them itself.</param>
+    /// <returns>A description of what is missing, or null if the response is complete or is not a JSON object.</returns>
+    public static string? WhatIsMissing(ReadOnlySpan<byte> response, IReadOnlyList<string> readByCaller)
+    {
+        try
+        {
+            return Scan(response, readByCaller);
+        }
+        catch (Exception unreadable) when (unreadable is JsonException or InvalidOperationException)
+        {
+            // Invalid JSON is reported later, by the caller that parses the body.
+            return null;
+        }
+    }
+
+    /// <summary>Parses only the fields that report failures, because a response such as the cluster state can be many megabytes.</summary>
+    private static string? Scan(ReadOnlySpan<byte> response, IReadOnlyList<string> readByCaller)
+    {
+        // Mappings and documents can be nested deeper than the reader's default allows.
+        var reader = new Utf8JsonReader(response, new JsonReaderOptions { MaxDepth = int.MaxValue });
+        if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject) return null;
+
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var name = reader.GetString()!;
+            if (readByCaller.Contains(name) || !Fields.TryGetValue(name, out var judge))
+            {
+                reader.Skip();
+                continue;
+            }
+
+            var missing = judge(JsonElement.ParseValue(ref reader));
+            if (missing is not null) return missing;
+        }
+        return null;
+    }
+
+    private static Func<JsonElement, string?> When(JsonValueKind kind, string missing) =>
+        value => value.ValueKind == kind ? missing : null;
+
+    private static string? FailedNodes(JsonElement header)
+    {
+        var failed = Number(Child(header, "failed"));
+        if (failed == 0) return null;
+
+        var count = $"{failed} of {Number(Child(header, "total"))} nodes failed";
+        var failures = Child(header, "failures");
+        if (Length(failures) == 0) return count;
+
+        var cause = failures[0];
+        while (Child(cause, "caused_by").ValueKind == JsonValueKind.Object) cause = Child(cause, "caused_by");
+        return $"{count}: {Child(cause, "type")}: {Child(cause, "reason")}";
+    }
+
+    /// <summary>Reports how many shards failed. The failure reasons are omitted because they may quote a document.</summary>
+    private static string? FailedShards(JsonElement header)
+    {
+        var total = Number(Child(header, "total"));
+        var failed = Number(Child(header, "failed"));
+
+        // In a search, every shard in "total" must succeed. In other calls, "total" also counts unassigned copies, so fewer successes are
+        // normal.
+        var isSearch = Child(header, "skipped").ValueKind == JsonValueKind.Number;
+        if (isSearch) failed = Math.Max(failed, total - Number(Child(header, "successful")));
+
+        return failed > 0 ? $"{failed} of {total} shards failed" : null;
+    }
+
+    private static string? CountFailures(JsonElement failures, string what) =>
+        Length(failures) > 0 ? $"{Length(failures)} of the {what} failed" : null;
+
+    private static JsonElement Child(JsonElement parent, string name) =>
+        parent.ValueKind == JsonValueKind.Object && parent.TryGetProperty(name, out var child) ? child : default;
+
+    private static long Number(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out var number) ? number : 0;
+
+    private static int Length(JsonElement list) => list.ValueKind == JsonValueKind.Array ? list.GetArrayLength() : 0;
+}

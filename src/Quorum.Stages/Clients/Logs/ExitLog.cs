@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Logs;
+
+/// <summary>Finds the log line that explains why a container exited.</summary>
+internal static class ExitLog
+{
+    private const int MaxLength = 400;
+    private const string CausedBy = "Caused by: ";
+    private const string EntryPoint = "quorum-entrypoint: ";
+    private const string Fatal = "fatal exception while booting";
+
+    /// <summary>Phrases that mark a log line as the cause of a failure, with the most informative first.</summary>
+    private static readonly string[] Marks =
+        ["bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", Fatal, "Error: ", "ERROR"];
+
+    /// <returns>Null when no line gives a cause.</returns>
+    public static string? Cause(IEnumerable<string> log)
+    {
+        var lines = log.SelectMany(Plain).Select(line => line.Trim()).Where(line => line.Length > 0).ToList();
+
+        // The entry point also logs normal progress, so its message counts as the cause only if it is the last line of the log.
+        var endsInEntryPoint = lines.Count > 0 && lines[^1].StartsWith(EntryPoint, StringComparison.Ordinal);
+        var found = endsInEntryPoint ? lines[^1] : OfElasticsearch(lines);
+        if (found is null) return null;
+
+        // Elasticsearch 7 writes a stack trace as a JSON array, one element a line.
+        if (found.StartsWith('"')) found = found.Split("\"stacktrace\": [")[^1].Trim('"', ',');
+
+        var cause = Redaction.Shared.Apply(found.Split(CausedBy)[^1]);
+        return cause[..Math.Min(cause.Length, MaxLength)];
+    }
+
+    private static string? OfElasticsearch(List<string> lines)
+    {
+        // Exceptions before the fatal one are skipped, because they did not stop the node.
+        var fatal = lines.FindLastIndex(line => line.Contains(Fatal, StringComparison.Ordinal));
+
+        // The launcher ends every failure with "ERROR: Elasticsearch died" or the like, which gives no cause.
+        var end = lines
+            .Skip(fatal)
+            .Where(line => !line.StartsWith("ERROR: Elasticsearch ", StringComparison.Ordinal))
+            .ToList();
+
+        return Marks
+            .Select(mark => end.FindLast(line => line.Contains(mark, StringComparison.Ordinal)))
+            .FirstOrDefault(line => line is not null);
+    }
+
+    /// <summary>Converts a JSON log entry to plain lines. Elastic's images log an entire stack trace in one line of JSON.</summary>
+    private static string[] Plain(string line)
+    {
+        try
+        {
+            var entry = line.StartsWith('{') ? JsonNode.Parse(line) as JsonObject : null;
+            if (entry is null) return [line];
+
+            var level = entry["log.level"] ?? entry["level"];
+            return $"{level} {entry["message"]}\n{entry["error.stack_trace"]}".Split('\n');
+        }
+        catch (Exception e) when (e is JsonException or ArgumentException or InvalidOperationException)
+        {
+            return [line];
+        }
+    }
+}

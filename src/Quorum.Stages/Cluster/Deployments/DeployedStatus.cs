@@ -1,0 +1,95 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Git;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Running.Unfinished;
+
+namespace Quorum.Cluster.Deployments;
+
+/// <summary>The deployed commit and how far the repository is ahead of it, as read-only commands report them.</summary>
+/// <param name="Commit">The full id of the nodes' commit, or of an unfinished deployment's target commit. Null without git.</param>
+/// <param name="Text">The description that is printed after the label "deployed".</param>
+internal sealed record DeployedStatus(string? Commit, string Text)
+{
+    /// <summary>The label of this information in a command's outcome.</summary>
+    public const string Fact = "deployed";
+
+    /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
+    public DeployedCheckout? Mending { get; private init; }
+
+    /// <inheritdoc cref="Deployed.StandingRollback"/>
+    public string? Rollback { get; private init; }
+
+    /// <returns>Null when neither a commit nor a rollback is recorded, and when the record cannot be read.</returns>
+    public static async Task<DeployedStatus?> ReadAsync(StageContext context, CancellationToken cancellation)
+    {
+        var deployed = await context.ReadDeployedOrEmptyAsync(cancellation);
+        if (deployed is { Stack.Commit: null, Rejected: null }) return null;
+
+        // A read failure is ignored here, because the command will hit the same failure and report it.
+        var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
+        return Of(deployed, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
+    }
+
+    public static DeployedStatus? Of(Deployed deployed, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
+    {
+        // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
+        var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
+        var stack = deployed.Stack?.Commit;
+        var rollback = deployed.StandingRollback;
+        if ((unfinished ?? deployed.Nodes?.Commit ?? stack) is not { } nodes)
+            return rollback is null ? null : new(null, rollback) { Rollback = rollback };
+
+        var checkout = new Checkout(root);
+        List<string> facts = [Checkout.Short(nodes.Id)];
+        if (unfinished is not null) facts[0] += ", only partly deployed";
+        else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
+
+        // While a rollback is in effect, a deployment skips the nodes. It is therefore safe to redeploy the commit that cluster/ was
+        // deployed from.
+        DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
+        var part = Array.Find(parts, each => each?.Commit is not null);
+        var commits = new AdvisedCommits(deployed, root, main);
+        var repairCheckout = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
+        if (repairCheckout.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack is at commit {stack.Commit}");
+        if (rollback is not null) facts.Add(rollback);
+
+        var baseCommit = unfinished ?? part!.Commit!;
+        var available = commits.Available(baseCommit);
+        if (available is null && baseCommit != nodes)
+            facts.Add($"cluster/ is from commit {Checkout.Short(baseCommit.Id)}, which no branch has");
+
+        IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
+            ? Distances(checkout, nodes.Id, main.Name)
+            : [available is null ? "no branch has that commit" : $"the same files are now in commit {Checkout.Short(available)}"];
+        return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = repairCheckout, Rollback = rollback };
+    }
+
+    private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;
+
+    private static IEnumerable<string> Distances(Checkout checkout, string commit, string branch)
+    {
+        var head = checkout.Head();
+        if (head is null) yield break;
+
+        if (checkout.TimeOf(commit) is null)
+        {
+            var fetch = checkout.IsShallow() ? "git fetch --unshallow" : "git fetch";
+            yield return $"this clone lacks that commit; to see how far {branch} is ahead, run: {fetch}";
+            yield break;
+        }
+
+        var tip = checkout.TipOf(branch);
+        if (tip is not null) yield return $"{branch} is {Distance(checkout, commit, tip)}";
+        if (head != tip) yield return $"this checkout is {Distance(checkout, commit, head)}";
+    }
+
+    private static string Distance(Checkout checkout, string from, string to) =>
+        (checkout.Count(from, to), checkout.Count(to, from)) switch
+        {
+            (0, 0) => "at that commit",
+            (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead",
+            (0, var behind) => $"{Words.Count(behind, "commit")} behind",
+            var (ahead, behind) => $"{Words.Count(ahead, "commit")} ahead and {behind} behind",
+        };
+}

@@ -1,0 +1,36 @@
+using Quorum.Foundation;
+
+namespace Quorum.Cluster.Expiry;
+
+/// <summary>The list of everything that expires, shared by <c>Status</c>, <c>Plan</c> and the smoke test.</summary>
+/// <param name="All">The items, sorted by expiry time with the earliest first.</param>
+/// <param name="Unread">One sentence for each part of the list that could not be read.</param>
+internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem> All, IReadOnlyList<string> Unread)
+{
+    public IReadOnlyList<ExpiringItem> Due => [.. All.Where(item => item.IsDue(Now))];
+
+    /// <summary>True when a deployment would renew something, even if nothing else has changed.</summary>
+    public bool IsDeployDue => Due.Any(item => item.ByDeploy);
+
+    public IEnumerable<string> Warnings => DueLines.Concat(Unread);
+
+    /// <summary>The warnings of a smoke test.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Facts =>
+        Warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
+
+    /// <summary>
+    /// The text that <c>nightly-issue.sh</c> reads. It is empty if nothing is due but some items could not be read, so that the script does
+    /// not close an open issue.
+    /// </summary>
+    public string ForTheIssue
+    {
+        get
+        {
+            if (Due.Count > 0) return string.Join('\n', DueLines);
+
+            return Unread.Count == 0 ? "none" : "";
+        }
+    }
+
+    private IEnumerable<string> DueLines => Due.Select(item => $"{item.Describe(Now)}: {item.Renewal}");
+}

@@ -1,0 +1,15 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+
+namespace Quorum.Cluster.Expiry;
+
+/// <summary>Converts an EC2 scheduled event into an item of the expiry list.</summary>
+internal static class InstanceExpiry
+{
+    /// <summary>Creates an item that is due immediately, because EC2 gives only days or weeks of notice.</summary>
+    public static ExpiringItem Of(ScheduledEvent scheduled)
+    {
+        var what = $"the instance {scheduled.InstanceId} of {scheduled.Slot ?? "the bastion"}";
+        return new("instance", what, scheduled.At, Advice.RefreshInstances) { Why = $"EC2 has scheduled {scheduled.Code}" };
+    }
+}

@@ -1,0 +1,57 @@
+using System.Text.Json.Nodes;
+using Quorum.Declarations.Known;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// Recognizes definitions that Elasticsearch and Kibana create for themselves but do not mark as built in. A file may still declare such a
+/// definition. A placeholder that a person has filled in counts as that person's definition.
+/// </summary>
+internal static class ElasticManaged
+{
+    /// <summary>Definitions created by Elastic's products that can be recognized only by name.</summary>
+    private static readonly Vocabulary Unmarked =
+        new("kibana-event-log-policy kibana_sample_data_* xpack_monitoring_*");
+
+    /// <summary>Settings that Elasticsearch sets by itself: a usage flag, and the settings that it archives after an upgrade.</summary>
+    private static readonly Vocabulary OwnSettings = new("logsdb.prior_logs_usage archived.*");
+
+    public static bool Includes(Definition stored)
+    {
+        var name = stored.Id.Name;
+        if (stored.Id.Kind == Kind.Setting) return OwnSettings.Has(name);
+        if (Unmarked.Has(name) || CallsItselfInternal(stored.Body)) return true;
+
+        // Users also choose these names, so a matching name alone is not enough.
+        return BuiltIns.ManagedNames.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
+    }
+
+    // _meta.managed alone is not enough, because other projects set it too, and a copied definition keeps it.
+    private static bool CallsItselfInternal(JsonNode body)
+    {
+        var description = $"{body["description"]} {body["_meta"]?["description"]}";
+        return $"{body["_meta"]?["managed"]}" == "true" && description.Contains("internal", StringComparison.Ordinal);
+    }
+
+    private static bool IsForSystemIndices(Definition stored) =>
+        stored.Id.Kind == Kind.Template
+        && JsonTree.Texts(stored.Body["index_patterns"]).All(pattern => pattern.StartsWith('.'));
+
+    /// <summary>
+    /// Returns whether the definition is a placeholder that Kibana creates for users to fill in: a lifecycle policy without actions, or the
+    /// component template <c>NAME@custom</c> that refers to the policy.
+    /// </summary>
+    private static bool IsPlaceholder(Definition stored)
+    {
+        if (stored.Id.Kind == Kind.Ilm)
+        {
+            var phases = stored.Body["policy"]?["phases"] as JsonObject ?? [];
+            return phases.All(phase => phase.Value?["actions"] is not JsonObject { Count: > 0 });
+        }
+
+        var values = JsonTree.Leaves(stored.Body).ToList();
+        return values is [("template.settings.index.lifecycle.name", var policy)]
+            && stored.Id.Name == $"{policy}@custom"
+            && stored.Id.Name.StartsWith("kibana", StringComparison.Ordinal);
+    }
+}

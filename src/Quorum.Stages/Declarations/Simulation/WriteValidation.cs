@@ -1,0 +1,97 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Declarations.Simulation;
+
+/// <summary>
+/// Has Elasticsearch validate settings, lifecycle policies and roles, which have no simulate API. This needs write requests, so only Deploy
+/// does it, before the roll, and Plan never does. None of the requests affects how the cluster behaves.
+/// </summary>
+internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchClient superuser)
+{
+    /// <summary>The temporary name under which definitions are tested. No index or user refers to it.</summary>
+    private const string Name = "quorum-trial";
+
+    /// <returns>A line for each change that the node refuses.</returns>
+    public async Task<List<string>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
+    {
+        var puts = set.Changes.Where(change => change.Acts);
+        var wanted = puts.Select(change => change.Wanted).OfType<Definition>().ToList();
+        var refusals = new List<string>();
+
+        var settings = wanted.FindAll(definition => definition.Id.Kind == Kind.Setting);
+        if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
+        {
+            // Elasticsearch reports only the first invalid setting, so test each setting separately.
+            foreach (var setting in settings) Note(setting, await TrySettingsAsync([setting], cancellation));
+        }
+
+        foreach (var kind in (Kind[])[Kind.Ilm, Kind.Role])
+        {
+            var scratch = new Id(kind, Name);
+            var needsCleaning = content.Stored.ContainsKey(scratch);
+            foreach (var definition in wanted)
+            {
+                if (BodyFor(kind, definition) is not { } body) continue;
+
+                needsCleaning = true;
+                Note(definition, await TryAsync(superuser, scratch.Path, body, cancellation));
+            }
+
+            if (needsCleaning) await superuser.DefineAsync(scratch.Path, body: null, cancellation);
+        }
+
+        return refusals;
+
+        void Note(Definition definition, string? reason)
+        {
+            var refusal = $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}";
+            if (reason is not null) refusals.Add(refusal.Replace(Name, definition.Id.Name).ReplaceLineEndings(" "));
+        }
+    }
+
+    /// <returns>The request body to test, or null if the definition contains nothing of this kind.</returns>
+    private static JsonObject? BodyFor(Kind kind, Definition definition)
+    {
+        if (kind == Kind.Role && definition.Account?.OwnRole is { } ownRole) return ownRole.ToJson();
+        if (kind != definition.Id.Kind) return null;
+
+        // Omit wait_for_snapshot, because its snapshot policy may not be created until later in this run.
+        var body = definition.Body.DeepClone().AsObject();
+        (body["policy"]?["phases"]?["delete"]?["actions"] as JsonObject)?.Remove("wait_for_snapshot");
+        return body;
+    }
+
+    /// <summary>
+    /// Validates settings without applying them. They are sent as transient settings, together with a deliberately invalid persistent
+    /// setting that makes the whole request fail. Elasticsearch checks the transient part first, so an error about the persistent setting
+    /// means that the real settings are valid.
+    /// </summary>
+    private async Task<string?> TrySettingsAsync(List<Definition> settings, CancellationToken cancellation)
+    {
+        var values = settings.Select(each => KeyValuePair.Create(each.Id.Name, (JsonNode?)each.Body.DeepClone()));
+        var request = new JsonObject
+        {
+            ["transient"] = new JsonObject(values),
+            ["persistent"] = new JsonObject { ["search.max_buckets"] = Name },
+        };
+
+        var reason = await TryAsync(deploy, Kind.Setting.Api, request, cancellation);
+        var isOwnMistake = reason?.Contains(Name, StringComparison.Ordinal) == true;
+        return isOwnMistake ? null : reason?.Replace("transient setting", "setting");
+    }
+
+    private static async Task<string?> TryAsync(
+        ElasticsearchClient client, string path, JsonObject body, CancellationToken cancellation)
+    {
+        try
+        {
+            await client.DefineAsync(path, body, cancellation);
+            return null;
+        }
+        catch (ElasticsearchException error) when (NodeVerdict.IsRefusal(error))
+        {
+            return error.Cause is null ? error.Reason : $"{error.Reason}: {error.Cause}";
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+using Quorum.Stack.Company;
+
+namespace Quorum.Deploy;
+
+/// <summary>
+/// Restores the SSM parameter <c>bootstrapped</c> from the nodes if it was deleted. Without the parameter, an existing cluster would be
+/// treated as new, and a node on an empty volume might form a second cluster.
+/// </summary>
+internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageProgress> progress)
+{
+    private string Name => TaskSecrets.BootstrappedParameter(context.Settings.ParameterPath);
+
+    /// <summary>
+    /// Tries to restore the parameter, at the start of every command that makes changes. Failures are ignored, because commands that need
+    /// the parameter check for it themselves.
+    /// </summary>
+    public async Task TryReadBackAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            if (await context.Aws.Ssm.FindAsync(Name, cancellation) is not null) return;
+
+            // The parameter must exist whenever an ECS service does: it is created before the first service and deleted after the last.
+            var services = await context.EcsCluster.ServicesAsync(cancellation);
+            var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
+            if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
+        }
+        catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
+        {
+            // Continue, because this command may be about to repair the connection to the nodes.
+        }
+    }
+
+    /// <exception cref="StageException">No node reports a cluster UUID, or the nodes report different UUIDs.</exception>
+    public async Task ReadBackAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var uuids = await QueryNodesAsync(cluster, cancellation);
+        if (uuids is not [var uuid]) throw Unknown(uuids);
+
+        await context.Store.WriteBootstrappedAsync(uuid, cancellation);
+        cluster.ForgetLogins();
+        progress.Report(new("bootstrapped", "restored from the cluster's UUID", Detail: uuid));
+    }
+
+    private StageException Unknown(List<string> uuids)
+    {
+        var why = uuids is [] ? "no node reports a cluster UUID" : $"the nodes report different cluster UUIDs, {Words.List(uuids)}";
+        return new(
+            $"The SSM parameter {Name} is missing, and cannot be restored from the nodes: {why}.",
+            $"store the cluster's UUID: aws ssm put-parameter --type String --name {Name} --value UUID, "
+                + $"then {Advice.Again}\n"
+                + $"the nodes log the UUID as cluster.uuid ({Advice.Logs}); "
+                + $"if the cluster has never formed, the value is {TaskSecrets.NotBootstrapped}");
+    }
+
+    private static async Task<List<string>> QueryNodesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var nodes = await cluster.NodesAsync(cancellation);
+        foreach (var login in await LoginsAsync(cluster, cancellation))
+        {
+            var responses = await Task.WhenAll(nodes.Select(node => QueryAsync(cluster.Connect(login, [node]))));
+            List<string> uuids = [.. responses.OfType<string>().Distinct()];
+            if (uuids.Count > 0) return uuids;
+        }
+
+        return [];
+
+        async Task<string?> QueryAsync(ElasticsearchClient node)
+        {
+            try
+            {
+                var root = await node.RootAsync(cancellation);
+                return root.Formed ? root.ClusterUuid : null;
+            }
+            catch (ElasticsearchException)
+            {
+                return null;
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns the logins to try, since any one password may have been lost too. For a cluster without security, the only entry is null.
+    /// </summary>
+    private static async Task<List<ClusterLogin?>> LoginsAsync(
+        ProvisionedCluster cluster, CancellationToken cancellation)
+    {
+        var store = cluster.Secrets.Store;
+        var names = cluster.Secrets.Names;
+        if (await cluster.Secrets.Material.StateAsync(cancellation) is null) return [null];
+
+        var cas = await store.ReadAsync(names.TrustedCas, cancellation);
+        if (cas is null) return [];
+
+        await cluster.Connections.ChooseAccessMethodAsync(cancellation);
+        var password = await store.ReadAsync(names.ElasticPassword, cancellation);
+        var superuser = new ClusterLogin(
+            LoginReader.Superuser, names.ElasticPassword, names.TrustedCas, cas, password ?? "");
+        var rescue = await cluster.Secrets.Rescue.ReadAsync(superuser, cancellation);
+
+        List<ClusterLogin?> logins = password is null ? [] : [superuser];
+        if (rescue is not null) logins.Add(rescue);
+        return logins;
+    }
+}

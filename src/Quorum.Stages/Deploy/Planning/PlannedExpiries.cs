@@ -1,0 +1,37 @@
+using Quorum.Cluster;
+using Quorum.Cluster.Expiry;
+using Quorum.Foundation;
+using Quorum.Logins;
+using Quorum.Pipeline;
+using Quorum.Status;
+
+namespace Quorum.Deploy.Planning;
+
+/// <summary>Provides a plan's warnings and effects for things that expire, such as certificates and API keys.</summary>
+internal sealed class PlannedExpiries(ExpiryList list)
+{
+    /// <summary>Warnings about everything that expires soon, except the API keys that the deployment replaces.</summary>
+    public IEnumerable<string> Warnings => (list with { All = [.. list.All.Except(ReplacedKeys)] }).Warnings;
+
+    private IEnumerable<ExpiringItem> ReplacedKeys => list.Due.Where(expiry => expiry is { Kind: KeyExpiries.Kind, ByDeploy: true });
+
+    /// <param name="cluster">The cluster, or null if it has no stack yet.</param>
+    public static async Task<PlannedExpiries> ReadAsync(
+        StageContext context, ProvisionedCluster? cluster, CancellationToken cancellation)
+    {
+        if (cluster is null || await context.Store.ReadBootstrappedAsync(cancellation) is null)
+            return new(new(context.Clock.Now, All: [], Unread: []));
+
+        return new(await new ExpiryReader(cluster).ReadAsync(cancellation));
+    }
+
+    /// <summary>Returns the effects on API keys. Certificates are covered by the roll's preview.</summary>
+    /// <param name="changesFolder">True if <c>cluster/</c> changes, which may remove a login or its key.</param>
+    public IEnumerable<PlanEffect> Effects(bool changesFolder)
+    {
+        var unless = changesFolder ? ", unless a change in cluster/ removes it" : "";
+        var what = $"Deploy replaces it{unless}; then restart the applications that use the key";
+        string[] lines = [.. ReplacedKeys.Select(key => $"{key.Describe(list.Now)}: {what}")];
+        return lines is [] ? [] : [new($"replace {Words.Count(lines.Length, "API key")}", lines)];
+    }
+}

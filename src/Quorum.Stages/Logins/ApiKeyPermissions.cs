@@ -1,0 +1,47 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Secrets;
+
+namespace Quorum.Logins;
+
+/// <summary>A copy of a user's role definitions for its API key, because an API key cannot refer to a role by name.</summary>
+/// <param name="Roles">The definition of each role, by role name.</param>
+internal sealed record ApiKeyPermissions(JsonObject Roles)
+{
+    private const string HashField = "quorum_rights";
+
+    // These fields are left out: they grant nothing, and a key must not have the metadata of a built-in role.
+    private static readonly string[] OmittedFields = ["metadata", "transient_metadata", "description"];
+
+    // A hash of the roles is stored in the key's metadata to detect changes. The roles cannot be compared directly, because Elasticsearch
+    // rewrites them and, before 8.5, does not return them.
+    private string Hash => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Roles.ToJsonString())));
+
+    /// <param name="allRoles">
+    /// The roles that exist in the cluster. Any of the user's roles that do not exist are skipped, because they grant nothing.
+    /// </param>
+    public static ApiKeyPermissions Of(NativeUser user, JsonObject allRoles)
+    {
+        var roles = new JsonObject();
+        foreach (var name in user.Roles.Order(StringComparer.Ordinal))
+        {
+            if (allRoles[name]?.DeepClone() is not JsonObject role) continue;
+            foreach (var remark in OmittedFields) role.Remove(remark);
+            roles[name] = role;
+        }
+        return new(roles);
+    }
+
+    public bool Matches(ApiKeyInfo key) => key.Metadata?[HashField]?.ToString() == Hash;
+
+    /// <summary>Returns the metadata for an API key of this login with these permissions.</summary>
+    public JsonObject Metadata(string account) => new()
+    {
+        ["managed_by"] = "quorum",
+        [ClusterAccounts.AccountKey] = account,
+        [HashField] = Hash,
+    };
+}

@@ -1,0 +1,55 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Cluster.Expiry;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Logins;
+
+/// <summary>Finds out when the logins' API keys expire, and which logins lack a valid key.</summary>
+internal static class KeyExpiries
+{
+    public const string Kind = "api-key";
+
+    private const int Parts = 3;
+
+    public static async Task<IReadOnlyList<ExpiringItem>> ReadAsync(
+        ElasticsearchClient client, DateTimeOffset now, CancellationToken cancellation)
+    {
+        var users = await client.UsersAsync([], cancellation);
+        if (!users.Any(AccountKeys.MayHaveKey)) return [];
+
+        return Of(users, await client.ApiKeysAsync(cancellation), now);
+    }
+
+    public static IReadOnlyList<ExpiringItem> Of(
+        IEnumerable<NativeUser> users, IReadOnlyList<ApiKeyInfo> keys, DateTimeOffset now)
+    {
+        var keysOf = keys.ToLookup(AccountKeys.AccountOf);
+        var accounts = ClusterAccounts.Of(users.Where(AccountKeys.MayHaveKey));
+        return [.. accounts.Select(account => Of(account, [.. keysOf[account.Name]], now)).OfType<ExpiringItem>()];
+    }
+
+    /// <returns>Null for a key that works and does not expire.</returns>
+    private static ExpiringItem? Of(Account account, List<ApiKeyInfo> keys, DateTimeOffset now)
+    {
+        var what = $"the API key of {account.Name}";
+
+        // During a rotation a login has two keys. Only the newer one is published.
+        var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
+        if (key is null || !key.WorksAt(now))
+        {
+            Remedy replace = $"{account.Command}, then restart the clients that use the key";
+            if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replace) { ByDeploy = true };
+
+            var why = key is null ? "it is missing from the cluster" : "it was invalidated";
+            return new(Kind, what, At: null, replace) { ByDeploy = true, Why = why };
+        }
+
+        if (key.Expires is not { } end) return null;
+
+        var begin = DateTimeOffset.FromUnixTimeMilliseconds(key.Creation);
+        var rotate = account.Command.With("--login-action", "rotate");
+        return new(Kind, what, end, rotate) { DueFrom = ExpiringItem.LastPart(Parts, begin, end) };
+    }
+}

@@ -1,0 +1,24 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Running;
+
+/// <summary>One part of a stage has failed. The message's first line states what was not done, and the rest gives the cause.</summary>
+internal sealed class StepFailedException(string what, Exception cause)
+    : StageException($"{what}.{Environment.NewLine}{cause.Message}", RemedyOf(cause), cause)
+{
+    /// <param name="what">What is not done, without a full stop, e.g. <c>Kibana is not deployed</c>.</param>
+    public static async Task<T> OnFailureAsync<T>(string what, Task<T> part)
+    {
+        try
+        {
+            return await part;
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            throw new StepFailedException(what, failure);
+        }
+    }
+
+    private static Remedy RemedyOf(Exception cause) => (cause as StageException)?.Remedy ?? Advice.Again;
+}

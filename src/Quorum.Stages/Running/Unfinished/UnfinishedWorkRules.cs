@@ -1,0 +1,110 @@
+using Quorum.Foundation;
+
+namespace Quorum.Running.Unfinished;
+
+/// <summary>
+/// Lists every command that can be left unfinished, with rules for how a later command handles that unfinished work. The first matching
+/// rule wins. If no rule matches, the later command is refused, so a newly written command must be added here.
+/// </summary>
+internal static class UnfinishedWorkRules
+{
+    /// <summary>The commands that recover data or nodes. Unfinished work must never block them.</summary>
+    private static readonly string[] Rescues = ["RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"];
+
+    /// <summary>The commands that restart no node.</summary>
+    private static readonly string[] NonRestarting =
+        ["PushToEcr", "ProvisionInfra", "Smoke", "Application", "Reader", "Shipper", "Monitoring", "RestoreDrill", "MoveIn"];
+
+    private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
+
+    /// <summary>This rule leaves drills out, because a drill must not break a cluster that is half changed.</summary>
+    private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestarting, .. Rolls]);
+
+    private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestarting, .. Rolls, "Drill"]);
+
+    /// <summary>The fallback rules, checked after a row's own rules. They also cover unknown commands from a newer release.</summary>
+    private static readonly WorkHandlingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(Rescues)];
+
+    public static IReadOnlyList<WorkKind> Table { get; } =
+    [
+        new(["Deploy", "RollService"], "deploys what your checkout specifies", FixedProblems.StoppedOrNewSlots,
+            FinishedBy("RollService"), DroppedBy("Rollback"), AllowsRolls),
+
+        new(["PushToEcr", "ProvisionInfra"], "deploys what your checkout specifies", FixedProblems.Nothing,
+            FinishedBy("RollService"), AllowsRolls),
+
+        new(["Rollback"], "continues to the last good revision", FixedProblems.AnySlots,
+            FinishedBy("Rollback"), DroppedBy("RollService"), Allows(NonRestarting)),
+
+        new(["RefreshInstances"], "replaces the remaining instances", FixedProblems.StoppedSlots, AllowsRolls),
+
+        new(["Restart"], "restarts the remaining slots", FixedProblems.StoppedSlots, AllowsRolls),
+
+        new(["RenewDue"], "restarts the remaining slots", FixedProblems.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
+        new(["RotateSecrets"], "finishes the same rotation", FixedProblems.RotatedSlots, AllowsRolls),
+
+        new(["WipeSlot"], "wipes the slot, unless it has joined in the meantime", FixedProblems.WipedSlot, AllowsRolls),
+
+        new(["StartSlots"], "starts the remaining slots", FixedProblems.Nothing, AllowsRolls),
+
+        new(["RenewCertificates"], "restarts the remaining slots", FixedProblems.StoppedSlots, AllowsRolls),
+
+        new(["Drill"], "only repairs the drill's damage", FixedProblems.DrillDamage, AllowsRolls),
+
+        new(["Smoke"], "tests again", FixedProblems.Nothing, AllowsDrills),
+
+        new(["Snapshot"], "takes a new snapshot", FixedProblems.Nothing, FinishedBy("Snapshot"), AllowsDrills),
+
+        new(["RestoreDrill"], "deletes the copy and repeats the drill", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
+
+        new(["RestoreData"], "restores what is left", FixedProblems.LostData,
+            DroppedBy("RestoreData").If("it restores all the same indices under the same names", Overlaps.CoversTheRestore),
+            AllowsRolls),
+
+        new(["MoveIn"], "finishes the round", FixedProblems.Nothing,
+            FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
+            Refuses("MoveIn").If("the move's last round has already begun to allow writes", Overlaps.HasBegunToAllowWrites),
+            DroppedBy("MoveIn").If("it is any other round of the same move, or abandons the move", Overlaps.IsTheSameMove),
+            AllowsRolls),
+
+        Login("Application"),
+        Login("Reader"),
+        Login("Shipper"),
+        Login("Monitoring"),
+
+        // A deletion of all data must finish first. While the bootstrap flag exists, nodes on new volumes never form a cluster.
+        new(["Destroy"], "resumes", FixedProblems.Everything,
+            Refuses("ProvisionInfra", "Destroy").If("all data is being deleted", Overlaps.IsDeletingData),
+            FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestarting)),
+    ];
+
+    /// <param name="arriving">The new command with its options. Each stage of a deployment is checked separately.</param>
+    public static WorkHandling HandlingOf(Advice arriving, WorkRecord earlier)
+    {
+        if (earlier.Is(arriving)) return WorkHandling.Resumes;
+
+        WorkHandlingRule[] rules = [.. KindOf(earlier)?.Rules ?? [], .. ForAnyWork];
+        return rules.FirstOrDefault(rule => rule.Applies(arriving, earlier))?.Handling ?? WorkHandling.Waits;
+    }
+
+    public static FixedProblems ProblemsFixedBy(WorkRecord work) => KindOf(work)?.Fixes ?? FixedProblems.Nothing;
+
+    private static WorkKind? KindOf(WorkRecord work) => Table.FirstOrDefault(kind => kind.Commands.Contains(work.Command));
+
+    /// <summary>
+    /// Returns the rules for a login command. After an interrupted change, it is unknown which of the login's two users the clients use, so
+    /// rotating or retiring the login is refused.
+    /// </summary>
+    private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
+        Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),
+        DroppedBy(command).If("it removes the same login, or sets it outside a rotation", Overlaps.ReplacesTheLogin),
+        AllowsDrills);
+
+    private static WorkHandlingRule FinishedBy(string command) => new(WorkHandling.Resumes, [command]);
+
+    private static WorkHandlingRule DroppedBy(string command) => new(WorkHandling.Drops, [command]);
+
+    private static WorkHandlingRule Refuses(params string[] commands) => new(WorkHandling.Waits, commands);
+
+    private static WorkHandlingRule Allows(string[] commands) => new(WorkHandling.Leaves, commands);
+}

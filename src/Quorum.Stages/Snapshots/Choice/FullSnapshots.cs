@@ -1,0 +1,124 @@
+using System.Text.RegularExpressions;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Choice;
+
+/// <summary>
+/// Distinguishes full snapshots of the cluster from snapshots of selected indices. Elasticsearch does not record which indices were
+/// requested, so a snapshot that Quorum did not take is classified by its contents.
+/// </summary>
+internal static partial class FullSnapshots
+{
+    /// <summary>The maximum number of snapshots whose indices are loaded. A script without a policy may have taken hundreds.</summary>
+    private const int MostOpened = 10;
+
+    /// <summary>A full snapshot must contain every index that other snapshots saved within this period before it.</summary>
+    private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
+
+    /// <summary>How far back to search. The short period finds a frequent snapshot, and the long period a nightly snapshot.</summary>
+    private static readonly TimeSpan[] Lookbacks = [TimeSpan.FromHours(3), TimeSpan.FromHours(27)];
+
+    /// <summary>Returns true for a snapshot that a drill or a restore took for its own work.</summary>
+    public static bool IsScratch(string snapshot) => Scratch().IsMatch(snapshot);
+
+    /// <summary>Returns true for a successful full snapshot that Quorum or one of its policies took.</summary>
+    public static bool IsOwn(SnapshotInfo snapshot) =>
+        MayBeFull(snapshot) && IsOwn(snapshot.Snapshot, snapshot.Policy);
+
+    public static bool MayBeFull(SnapshotInfo snapshot) =>
+        snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
+
+    /// <summary>
+    /// Reads the input for <see cref="Newest"/>: all snapshots back to Quorum's newest full snapshot. For each other policy, only the
+    /// newest snapshot's indices are loaded, because older snapshots lack even more of the current indices.
+    /// </summary>
+    public static async Task<List<SnapshotInfo>> ReadRecentAsync(
+        ElasticsearchClient client, string repository, CancellationToken cancellation)
+    {
+        var recent = new List<SnapshotInfo>();
+        var opened = new HashSet<string>();
+        await foreach (var head in await NewestHeadsAsync(client, repository, cancellation))
+        {
+            var needsIndices = MayBeFull(head) && !IsOwn(head) && opened.Count < MostOpened && opened.Add(head.Policy ?? head.Snapshot);
+            recent.AddRange(needsIndices ? await client.SnapshotsAsync(repository, head.Snapshot, cancellation) : [head]);
+            if (IsOwn(head)) break;
+        }
+
+        return recent;
+    }
+
+    /// <summary>Lists snapshots, newest first, at least back to the newest full snapshot that Quorum took.</summary>
+    public static async Task<IAsyncEnumerable<SnapshotInfo>> NewestHeadsAsync(
+        ElasticsearchClient client, string repository, CancellationToken cancellation)
+    {
+        foreach (var span in Lookbacks)
+        {
+            var heads = await client.SnapshotHeadsSinceAsync(repository, client.Clock.Now - span, cancellation);
+            if (heads.Exists(IsOwn)) return heads.ToAsyncEnumerable();
+        }
+
+        return client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, cancellation);
+    }
+
+    /// <summary>Returns the newest full snapshot of a running cluster, or null.</summary>
+    /// <param name="indices">The indices that the cluster has now.</param>
+    public static SnapshotInfo? Newest(IEnumerable<SnapshotInfo> snapshots, IEnumerable<string> indices)
+    {
+        var expected = UserNames(indices);
+        return snapshots.Where(snapshot => IsOwn(snapshot) || HoldsAll(snapshot)).MaxBy(snapshot => snapshot.Ended);
+
+        bool HoldsAll(SnapshotInfo snapshot) =>
+            MayBeFull(snapshot) && snapshot.Indices.Count > 0 && expected.IsSubsetOf(UserNames(snapshot.Indices));
+    }
+
+    /// <summary>Returns true if the snapshot is a full snapshot of the cluster and contains user data.</summary>
+    /// <param name="all">All snapshots of the repository. They show which indices the cluster had at the time.</param>
+    public static bool IsFull(SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all)
+    {
+        if (!MayBeFull(snapshot)) return false;
+        if (IsOwn(snapshot)) return true;
+
+        var witnesses = Witnesses(snapshot, all, isUnread: _ => false);
+        return UserNames(witnesses.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
+    }
+
+    /// <summary>Returns the earlier snapshots that show which indices existed when a snapshot was taken outside Quorum.</summary>
+    /// <param name="isUnread">Returns true if a snapshot's indices are not loaded yet, so that it may contain any index.</param>
+    public static List<SnapshotContent> Witnesses(
+        SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
+    {
+        var earlier = all.Where(other => other.StartTimeInMillis < snapshot.StartTimeInMillis).ToList();
+        var own = earlier.Where(IsOwn).OrderByDescending(other => other.Started);
+        var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeFull(other));
+        return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
+
+        // Ignore earlier snapshots of the same policy. If only they contain an index, the index was deleted rather than omitted.
+        bool IsRecentAndOther(SnapshotContent other) =>
+            snapshot.Started - other.Started <= Recently
+            && !IsScratch(other.Snapshot)
+            && (PolicyOf(other) is null || PolicyOf(other) != PolicyOf(snapshot));
+    }
+
+    public static bool IsOwn(SnapshotContent snapshot) => IsOwn(snapshot.Snapshot, PolicyOf(snapshot));
+
+    /// <returns>The snapshot lifecycle policy that took the snapshot, or null.</returns>
+    public static string? PolicyOf(SnapshotContent snapshot) => snapshot.Metadata?["policy"]?.ToString();
+
+    /// <summary>Returns the names of the user indices. Backing indices are replaced by the name of their data stream.</summary>
+    public static HashSet<string> UserNames(IEnumerable<string> indices) =>
+        [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? index).Where(RestoreSelection.IsUserData)];
+
+    private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;
+
+    private static bool IsComplete(SnapshotContent snapshot) =>
+        snapshot is { State: "SUCCESS", IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
+
+    private static bool IsOwn(string snapshot, string? policy) =>
+        policy is null ? TakenByCommand().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);
+
+    [GeneratedRegex(@"^quorum-.+-\d{8}-\d{6}-\d{3}\z")]
+    private static partial Regex TakenByCommand();
+
+    [GeneratedRegex($"^quorum-(drill|refill|{RestoreSelection.Undo})-")]
+    private static partial Regex Scratch();
+}

@@ -1,0 +1,43 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots;
+
+/// <summary>
+/// Takes a new snapshot if a node restart left the last one partial. This can happen because a rollback does not wait for snapshots,
+/// because a roll found no gap between backups, or because a snapshot began between the last poll and a node's stop.
+/// </summary>
+internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
+{
+    private const string Reason = "after-roll";
+
+    /// <summary>Starts a replacement snapshot after a failed roll. Does not wait for it, so that the failure is reported at once.</summary>
+    public async Task BeginAnotherAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        if (await snapshots.NewestIfPartialAsync(cancellation) is not { } cut) return;
+
+        var another = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
+        progress.Report(new($"snapshot {cut}", $"lacks shards, so the new snapshot {another} was started"));
+    }
+
+    /// <summary>Takes a replacement snapshot after a successful roll. If the snapshot fails, the outcome only gets a warning.</summary>
+    public async Task<StageOutcome> ReplaceAsync(StageOutcome rolled, IProgress<StageProgress> progress, CancellationToken cancellation)
+    {
+        string? cut = null;
+        try
+        {
+            cut = await snapshots.NewestIfPartialAsync(cancellation);
+            if (cut is null) return rolled;
+
+            var complete = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
+            return rolled.Warn($"snapshot {cut} lacks shards, so the complete snapshot {complete.Snapshot} was taken");
+        }
+        catch (Exception failure) when (failure is StageException or ElasticsearchException)
+        {
+            // A missing or unreadable repository is ignored here, because the smoke test reports it.
+            return cut is null
+                ? rolled
+                : rolled.Warn($"snapshot {cut} lacks shards. {failure.Message} Take a new snapshot: {Advice.Snapshot}");
+        }
+    }
+}

@@ -1,0 +1,229 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Repairs one index without deleting it. The repair blocks writes, builds and verifies a copy, and restores the copy over the closed
+/// index, which keeps its aliases. Every step before that restore can be reverted.
+/// </summary>
+internal sealed class IndexRepair(RepairSite site, RepairStore store, string name, Action<string> warn)
+{
+    private readonly Scratch _scratch = new(site, name);
+
+    private ElasticsearchClient Client => site.Client;
+
+    private OpenRepair Open => store.Record.Of(name)!;
+
+    /// <summary>
+    /// Builds and verifies the replacement. After an interruption this step starts over, because the index's data is still unchanged.
+    /// </summary>
+    /// <exception cref="StageException">The index must not be replaced.</exception>
+    public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var repair = new OpenRepair(name, index.Snapshot.Snapshot, index.Lost)
+        {
+            Emptied = index.Emptied,
+            Before = BeforeOf(today),
+        };
+        await store.SaveAsync(repair, cancellation);
+
+        await ClearArchivedAsync(today, cancellation);
+        if (index.Stream is { } stream) await new StreamDetour(site, index, stream, warn).OpenAsync(cancellation);
+
+        await _scratch.DeleteAsync(cancellation);
+        await new VerifiedCopy(site, index, today, SettingsOf(today)).RestoreSavedAsync(cancellation);
+
+        await Client.BlockWritesAsync(name, cancellation);
+        if (today.IsClosed && !index.IsAllLost) await Client.OpenIndexAsync(name, cancellation);
+        await RequireAsPlannedAsync(index, cancellation);
+
+        // Read the mappings again, because clients may have added fields before writes were blocked.
+        var held = await Client.DefinitionOfAsync(name, cancellation);
+        var replacement = await new VerifiedCopy(site, index, held, SettingsOf(held)).CompleteAsync(cancellation);
+
+        await RequireAsPlannedAsync(index, cancellation);
+        await store.SaveAsync(repair with { Replacement = replacement }, cancellation);
+    }
+
+    /// <summary>Restores the verified copy over the index. After this step, the original lost shards can never be recovered.</summary>
+    public async Task ReplaceAsync(CancellationToken cancellation)
+    {
+        var replacement = Open.Replacement!;
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        var names = await Client.NamesInUseAsync(cancellation);
+        var hasCopy = names.Contains(replacement.Copy);
+        if (!hasCopy) warn($"the copy {replacement.Copy} is gone, so {name} may get old settings from snapshot {replacement.Snapshot}");
+
+        var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
+        var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
+
+        await Client.CloseIndexAsync(name, cancellation);
+        await Client.RestoreIndexAsync(RepairSite.Repository, replacement.Snapshot, order, cancellation);
+
+        var dead = DeadFilters();
+        if (dead.Length > 0) warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(dead)}");
+    }
+
+    public async Task<bool> HasReplacedAsync(CancellationToken cancellation) =>
+        Open.Replacement is not null && Open.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
+
+    /// <summary>
+    /// Continues after <see cref="ReplaceAsync"/> of an earlier run, whose restore may have failed since.
+    /// </summary>
+    public async Task ResumeAsync(CancellationToken cancellation)
+    {
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        if (Open.IsProved) return;
+
+        // Somebody has lifted the write block, so the index may legitimately differ from the copy.
+        if (!today.RefusesWrites)
+        {
+            warn($"{name} was not compared with its copy, because its write block was lifted meanwhile");
+            await store.SaveAsync(Open with { IsProved = true }, cancellation);
+            return;
+        }
+
+        if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
+    }
+
+    /// <summary>Compares the index with the verified copy. If they match, allows writes again and deletes the copy.</summary>
+    /// <returns>A summary of what the index now contains.</returns>
+    public async Task<string> FinishAsync(CancellationToken cancellation)
+    {
+        var repair = Open;
+        var result = $"{repair} is repaired";
+        if (!repair.IsProved)
+        {
+            await site.AwaitPrimariesAsync(name, cancellation);
+            result = await CompareAsync(repair, cancellation);
+            await store.SaveAsync(repair with { IsProved = true }, cancellation);
+        }
+
+        await CleanUpAsync(keepsRefill: false, cancellation);
+        return result;
+    }
+
+    /// <summary>Returns the index to its original open or closed state and write block, and deletes the temporary copies.</summary>
+    /// <param name="keepsRefill">True to keep an earlier release's unfinished refill in the record, for a later run.</param>
+    public async Task CleanUpAsync(bool keepsRefill, CancellationToken cancellation)
+    {
+        var repair = Open;
+        if (repair.Before is { } before) await RevertStateAsync(before, cancellation);
+
+        if (keepsRefill && repair.Emptied.Length > 0)
+        {
+            if (repair.Before is not null) await _scratch.DeleteAsync(cancellation);
+            await store.SaveAsync(repair with { Before = null, Replacement = null }, cancellation);
+            return;
+        }
+
+        await _scratch.DeleteAsync(cancellation);
+        await store.RemoveAsync(name, cancellation);
+    }
+
+    /// <summary>Returns the index to its original open or closed state and write block, even after Ctrl+C. Keeps the record.</summary>
+    public async Task ReleaseAsync()
+    {
+        var before = store.Record.Of(name)?.Before;
+        if (before is not null) await RevertStateAsync(before, CancellationToken.None);
+    }
+
+    private async Task RevertStateAsync(IndexBefore before, CancellationToken cancellation)
+    {
+        var names = await Client.NamesInUseAsync(cancellation);
+        if (!names.Contains(name)) return;
+
+        var today = await Client.DefinitionOfAsync(name, cancellation);
+        if (today.Uuid != before.Uuid) return;
+
+        await ClearArchivedAsync(today, cancellation);
+        if (before.WasClosed && !today.IsClosed) await Client.CloseIndexAsync(name, cancellation);
+        if (!before.WasClosed && today.IsClosed) await Client.OpenIndexAsync(name, cancellation);
+        if (!before.RefusedWrites && today.RefusesWrites) await Client.AllowWritesAsync(name, cancellation);
+    }
+
+    private Task ClearArchivedAsync(IndexDefinition today, CancellationToken cancellation)
+    {
+        var settings = today.Settings.ToDictionary(setting => setting.Key, setting => $"{setting.Value}");
+        return ArchivedSettings.ClearAsync(Client, [new(name, settings)], warn, cancellation);
+    }
+
+    /// <summary>
+    /// Returns the index's state before the repair. Prefers the recorded state, because an interrupted run may have blocked, opened or
+    /// closed the index.
+    /// </summary>
+    private IndexBefore BeforeOf(IndexDefinition today)
+    {
+        var recorded = store.Record.Of(name)?.Before;
+        if (recorded is not null && recorded.Uuid == today.Uuid) return recorded with { History = today.History };
+
+        return new(today.Uuid, today.History, today.IsClosed, today.RefusesWrites);
+    }
+
+    /// <summary>Throws if the shard copies have changed since planning, e.g. because a slot left or a volume was reattached.</summary>
+    private async Task RequireAsPlannedAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var lost = await LostShards.ReadAsync(site, name, cancellation);
+        var hope = lost.WhyStillRecoverable();
+        if (hope is not null) throw new StageException($"{hope.What}.", hope.Remedy);
+
+        var hasNewCopy = lost.Outdated.Exists(copy => !index.OutdatedOn.Contains(copy.OutdatedOn));
+        if (hasNewCopy || !lost.Numbers.SequenceEqual(index.Missing))
+            throw new StageException(
+                $"The available shard copies of {name} have changed since the repair was planned.",
+                $"check the cluster's current state with {Advice.Status}");
+    }
+
+    private async Task<bool> StartsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await site.AwaitPrimariesAsync(name, cancellation);
+            return true;
+        }
+        catch (StageException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<string> CompareAsync(OpenRepair repair, CancellationToken cancellation)
+    {
+        var copy = repair.Replacement!.Copy;
+        var primaries = await site.PrimariesAsync(name, cancellation);
+        int[] all = [.. primaries.Select(primary => primary.Shard)];
+
+        var ofCopy = await site.PrimariesAsync(copy, cancellation);
+        if (ofCopy.Count(primary => primary.Serves) < all.Length)
+            warn($"{name} was not compared with its copy, because {copy} is gone or has lost shards");
+        else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
+            throw Different(copy);
+
+        var back = await Client.CountInAsync(name, repair.Lost, cancellation);
+        var result = $"{repair} got {Words.Count(back, "document")} back from {repair.Snapshot}";
+        int[] surviving = [.. all.Except(repair.Lost)];
+        if (surviving.Length == 0) return result;
+
+        var kept = await Client.CountInAsync(name, surviving, cancellation);
+        return $"{result}, and its other shards kept their {Words.Count(kept, "document")}";
+    }
+
+    private StageException Different(string copy)
+    {
+        var close = Advice.To("Curl", $"/{name}/_close")
+            .With("--curl-method", "POST")
+            .With("--curl-as", "elastic")
+            .With("--confirm", site.ClusterName);
+        return new(
+            $"Index {name} differs from its verified copy {copy}. The copy is kept, and writes to the index are still refused.",
+            $"close the index to have it restored again: {close}, then {Advice.Again}");
+    }
+
+    private RepairSettings SettingsOf(IndexDefinition today) => new(today, DeadFilters());
+
+    private string[] DeadFilters() => site.Seen.DeadFilters(site.Seen.Indices.GetValueOrDefault(name));
+}

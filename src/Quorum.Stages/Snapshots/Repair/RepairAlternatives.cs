@@ -1,0 +1,145 @@
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>An index that this run does not repair.</summary>
+/// <param name="IsPermanent">True if no later run can repair the index either.</param>
+internal sealed record SkippedIndex(string Name, Problem Problem, bool IsPermanent = false)
+{
+    /// <summary>True if the index's temporary copy must be kept, because it has documents that exist nowhere else.</summary>
+    public bool KeepsCopy { get; init; }
+}
+
+/// <summary>Builds the advice for an index that cannot be repaired. Each option states what it loses, and the safest is first.</summary>
+internal sealed class RepairAlternatives(RepairSite site)
+{
+    public const string CheckVolumesFirst =
+        "First check whether the lost data is on a detached volume, and if so, attach the volume again. "
+        + "If the volume returns after the repair, Elasticsearch deletes the newer shard copy on it.";
+
+    /// <summary>Without the filter, versions before 9 print the whole cluster state. The quotes are for the shell.</summary>
+    private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
+
+    /// <param name="snapshot">Null when no snapshot has the index.</param>
+    public SkippedIndex Outdated(LostShards lost, SnapshotContent? snapshot)
+    {
+        var copies = lost.Outdated;
+        var shards = DamagedIndex.Label(lost.Index, copies.Select(copy => copy.Shard));
+        var nodes = Words.List(copies.Select(copy => copy.OutdatedOn!).Distinct());
+        var start = Reroute(copies.Select(copy => Allocation("stale", lost.Index, copy.Shard, copy.OutdatedOn!)));
+
+        var what = $"{shards} has only an outdated copy, on {nodes}";
+        Remedy nextSteps = $"promote the outdated copy to primary, which loses the writes that it missed: {start}";
+        if (snapshot is null) return new(lost.Index, new(what, nextSteps));
+
+        var taken = Durations.Day(snapshot.Started);
+        var restore = RestoreOf(lost.Index, snapshot);
+        Remedy instead = $"or, if that copy left the cluster before {taken}, discard it and restore the snapshot: {restore}";
+        return new(lost.Index, new($"{what}, which may be newer than the snapshot", nextSteps.Then(instead)));
+    }
+
+    /// <param name="named">The requested snapshot, or null.</param>
+    public SkippedIndex Unsaved(LostShards lost, string? named)
+    {
+        if (named is not null)
+        {
+            var newest = Advice.To("RestoreData").With("--restore-indices", lost.Index);
+            var lacking = $"no snapshot named {named} has all shards of the current index {lost.Index}";
+            return new(lost.Index, new(lacking, $"search all snapshots: {newest}"));
+        }
+
+        var giveUp = GiveUp(lost.Index, lost.Numbers);
+        Remedy nextStep = $"start {lost} empty, which permanently loses its documents but keeps the other shards: {giveUp}";
+        return new(lost.Index, new($"no snapshot has all shards of the current index {lost.Index}", nextStep));
+    }
+
+    public static SkippedIndex SnapshotGone(OpenRepair refill)
+    {
+        var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone";
+        var copy = Scratch.SavedCopyOf(refill.Index);
+        Remedy nextStep = $"copy the missing documents from the index {copy}, and delete that index afterwards: {Advice.Docs("restore")}";
+        return new(refill.Index, new(what, nextStep), IsPermanent: true) { KeepsCopy = true };
+    }
+
+    /// <summary>Returns the advice for a partly lost index whose documents cannot be copied exactly.</summary>
+    public async Task<SkippedIndex> UnfaithfulAsync(DamagedIndex index, string why, CancellationToken cancellation)
+    {
+        var beside = await BesideAsync(index, cancellation);
+        return new(index.Name, new($"{index} cannot be repaired in place: {why}", beside), IsPermanent: true);
+    }
+
+    public async Task<SkippedIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var beside = await BesideAsync(index, cancellation);
+        var what = $"repairing {index} needs a Session Manager tunnel, because the repair copies documents through this machine "
+            + "and RunCommand would keep them in its history";
+        return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
+    }
+
+    public SkippedIndex Blocked(string index, string setting)
+    {
+        var lift = Write("PUT", $"/{index}/_settings", new() { [setting] = null });
+        Remedy nextStep = $"lift the block until the index is repaired: {lift}, then {Advice.Again}";
+        return new(index, new($"{index} has the setting {setting}, so it cannot be repaired", nextStep));
+    }
+
+    /// <summary>Returns the advice for a failed rollover. If the user blocks the write index, the repair skips the rollover.</summary>
+    public Remedy WithoutRollover(string index, string stream)
+    {
+        var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
+        var lift = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = null });
+        Remedy byHand = $"fix the cause, or stop the shippers of {stream} and block writes to the index: {block}, then {Advice.Again}";
+        return $"{byHand}\nlift the block before you restart the shippers: {lift}";
+    }
+
+    private async Task<Remedy> BesideAsync(DamagedIndex index, CancellationToken cancellation)
+    {
+        var beside = await PrefixedCopy.FindAsync(site, index, cancellation);
+        var copy = beside.Prefix + index.Name;
+        var restore = RestoreOf(index.Name, index.Snapshot).With("--restore-prefix", beside.Prefix);
+        if (index.Missing.Length == 0 && beside.IsRestored) return $"copy the missing documents from {copy}: {Advice.Docs("restore")}";
+        if (index.Missing.Length == 0)
+            return $"restore the index under another name, and copy the missing documents from there: {restore}";
+
+        var giveUp = GiveUp(index.Name, index.Missing);
+        var holders = Words.List(index.OutdatedOn);
+        var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
+        if (beside.IsRestored) return $"{copy} has the snapshot's documents already, so start {index} empty{deleted}: {giveUp}";
+
+        Remedy both = $"restore the index under another name, and start {index} empty{deleted}";
+        return $"{both}; the lost shards' documents are then only in {copy}: {restore}, then {giveUp}";
+    }
+
+    private static Advice RestoreOf(string index, SnapshotContent snapshot) =>
+        Advice.To("RestoreData").With("--restore-indices", index).With("--restore-snapshot", snapshot.Snapshot);
+
+    private Advice GiveUp(string index, int[] shards)
+    {
+        var able = site.Seen.Nodes.Where(node => node.HoldsData && !Roles.Reported(node.Roles).IsFrozenOnly());
+        var roomiest = able.MaxBy(node => site.Seen.Room.GetValueOrDefault(node.Name))?.Name ?? "NODE";
+        return Reroute(shards.Select(shard => Allocation("empty", index, shard, roomiest)));
+    }
+
+    private static JsonObject Allocation(string kind, string index, int shard, string node) => new()
+    {
+        [$"allocate_{kind}_primary"] = new JsonObject
+        {
+            ["index"] = index,
+            ["shard"] = shard,
+            ["node"] = node,
+            ["accept_data_loss"] = true,
+        },
+    };
+
+    private Advice Reroute(IEnumerable<JsonNode> commands) =>
+        Write("POST", ReroutePath, new() { ["commands"] = new JsonArray([.. commands]) });
+
+    private Advice Write(string method, string path, JsonObject body) => Advice.To("Curl", path)
+        .With("--curl-method", method)
+        .With("--curl-body", body.ToJsonString())
+        .With("--curl-as", "elastic")
+        .With("--confirm", site.ClusterName);
+}

@@ -1,0 +1,63 @@
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>What a restore does about the indices that exist and have lost shards.</summary>
+internal sealed class RepairPlan
+{
+    /// <summary>The indices whose repair starts from the beginning. Each repair irreversibly replaces the lost shards.</summary>
+    public List<DamagedIndex> Damaged { get; } = [];
+
+    /// <summary>The repairs in which an earlier run has already replaced the index.</summary>
+    public List<OpenRepair> Replaced { get; } = [];
+
+    /// <summary>The repairs that an earlier run began and that are no longer needed, or are not possible now.</summary>
+    public List<OpenRepair> Abandoned { get; } = [];
+
+    public List<SkippedIndex> Left { get; } = [];
+
+    /// <inheritdoc cref="RequestedIndices.Intact"/>
+    public List<string> Intact { get; } = [];
+
+    public bool HasRepairs => Damaged.Count + Replaced.Count > 0;
+
+    public string Snapshots =>
+        Words.List(Replaced.Select(repair => repair.Snapshot).Union(Damaged.Select(index => index.Snapshot.Snapshot)));
+
+    public IEnumerable<string> Lines()
+    {
+        foreach (var repair in Replaced) yield return $"Finish {repair}: compare it with its verified copy, and allow writes";
+        foreach (var repair in Abandoned) yield return $"Cancel the unfinished restore of {repair.Index}, and leave its data unchanged";
+        foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
+        foreach (var name in Intact) yield return $"Skip {name}: it exists, and has lost no shard";
+        foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
+
+        var givesUp = Damaged.Exists(index => index.Missing.Length > 0) || Left.Count > 0;
+        if (givesUp) yield return RepairAlternatives.CheckVolumesFirst;
+    }
+
+    public override string ToString() =>
+        Words.List([.. Replaced.Select(repair => $"{repair}"), .. Damaged.Select(index => $"{index}")]);
+
+    private static IEnumerable<string> LinesOf(DamagedIndex index)
+    {
+        var taken = Durations.Day(index.Snapshot.Started);
+        var survivors = index.Surviving.Length == 0 ? "" : "all documents in the other shards, and ";
+        yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
+        yield return $"  keeps   {survivors}the current aliases, settings and mappings";
+        yield return $"  loses   every write and delete in {index} after {taken}, permanently";
+
+        foreach (var line in index.Time?.Lines() ?? []) yield return line;
+        if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
+        if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier, unfinished repair began";
+        if (index.Stream is not null)
+        {
+            yield return $"  rolls   over data stream {index.Stream} first if this is its write index, so that shippers can keep writing";
+            yield return "  refuses reads while the index is replaced";
+            yield break;
+        }
+
+        yield return "  refuses writes during the repair, and also reads while the index is replaced";
+        yield return $"  first   stop the shippers of {index.Name}: Beats and Logstash drop rejected events";
+    }
+}

@@ -1,0 +1,156 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>Plans each damaged index separately, so that an index that cannot be repaired does not block the others.</summary>
+/// <param name="snapshots">All snapshots of the cluster's own repository.</param>
+/// <param name="named">The name or name prefix of the requested snapshot. Null selects the newest.</param>
+internal sealed class RepairPlanner(RepairSite site, RepairRecord record, SnapshotCatalogue snapshots, string? named)
+{
+    /// <summary>The blocks that prevent reading or closing an index.</summary>
+    private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
+
+    private readonly RepairAlternatives _alternatives = new(site);
+    private readonly RepairPlan _plan = new();
+
+    public async Task<RepairPlan> PlanAsync(IEnumerable<string> indices, CancellationToken cancellation)
+    {
+        foreach (var index in indices)
+        {
+            var open = record.Of(index);
+            if (open is not null && await IsReplacedAsync(open, cancellation))
+            {
+                _plan.Replaced.Add(open);
+                continue;
+            }
+
+            var left = await TryPlanAsync(index, cancellation);
+            if (left is not null) _plan.Left.Add(left);
+
+            var isRepaired = _plan.Damaged.Exists(damaged => damaged.Name == index);
+            if (open is not null && !isRepaired) _plan.Abandoned.Add(open);
+        }
+
+        return _plan;
+    }
+
+    private async Task<bool> IsReplacedAsync(OpenRepair open, CancellationToken cancellation)
+    {
+        if (!site.Seen.Indices.ContainsKey(open.Index)) return false;
+
+        // A shard that was lost after clients could write again is a new loss, and needs the newest snapshot.
+        var today = await site.Client.DefinitionOfAsync(open.Index, cancellation);
+        var isLostAnew = site.Seen.Lost.ContainsKey(open.Index) && (open.IsProved || !today.RefusesWrites);
+        if (isLostAnew)
+        {
+            var lost = await LostShards.ReadAsync(site, open.Index, cancellation);
+            if (lost.Searches.Count > 0) return false;
+        }
+
+        return open.HasReplaced(today);
+    }
+
+    /// <returns>The reason for skipping the index, or null if the index was added to the plan or needs no repair.</returns>
+    private async Task<SkippedIndex?> TryPlanAsync(string name, CancellationToken cancellation)
+    {
+        if (!site.Seen.Indices.TryGetValue(name, out var settings)) return null;
+
+        var open = record.Of(name);
+        int[] emptied = open is { IsProved: false } ? open.Emptied : [];
+        var lost = await LostShards.ReadAsync(site, name, cancellation);
+        if (lost.Searches.Count == 0 && emptied.Length == 0) return null;
+
+        var hope = lost.WhyStillRecoverable();
+        if (hope is not null) return new(name, hope);
+
+        // Reuse the snapshot of an unfinished refill, because newer snapshots contain only the partly refilled shard.
+        var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
+        var snapshot = await NewestAsync(settings, wanted, cancellation);
+        var isChosenOverCopy = named is not null && snapshot is not null;
+        if (lost.Outdated.Count > 0 && !isChosenOverCopy) return _alternatives.Outdated(lost, snapshot);
+        if (snapshot is null && emptied.Length > 0 && named is null) return RepairAlternatives.SnapshotGone(open!);
+        if (snapshot is null) return _alternatives.Unsaved(lost, named);
+
+        var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
+        {
+            Emptied = emptied,
+            Stream = await StreamDetour.FindAsync(site.Client, settings, cancellation),
+            OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
+        };
+        var obstacle = await ObstacleAsync(index, settings, cancellation);
+        if (obstacle is null) _plan.Damaged.Add(index with { Time = RepairTime.Of(index, site) });
+        return obstacle;
+    }
+
+    /// <summary>
+    /// Returns the newest snapshot with all shards of the index. Snapshots from before the index was created are ignored, because they
+    /// contain a deleted index of the same name.
+    /// </summary>
+    private async Task<SnapshotContent?> NewestAsync(
+        IndexSettings index, string? wanted, CancellationToken cancellation)
+    {
+        _ = long.TryParse(index["index.creation_date"], out var created);
+        var meant = snapshots.All
+            .Where(snapshot => snapshot.EndTimeInMillis >= created && IsMeant(snapshot.Snapshot, wanted))
+            .OrderByDescending(snapshot => snapshot.Snapshot == wanted)
+            .ThenByDescending(snapshot => snapshot.StartTimeInMillis);
+        var newest = await snapshots.FirstAsync(meant, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
+        if (newest is null) return null;
+
+        var detailed = await site.Client.SnapshotContentsAsync(RepairSite.Repository, newest.Snapshot, cancellation);
+        var shards = detailed[0].IndexDetails.GetValueOrDefault(index.Name)?.ShardCount;
+        return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
+    }
+
+    private static bool HasCompleteCopy(SnapshotContent snapshot, string index) =>
+        snapshot.State is "SUCCESS" or "PARTIAL"
+        && snapshot.Indices.Contains(index)
+        && snapshot.Failures.All(failure => failure.Index != index);
+
+    private static bool IsMeant(string snapshot, string? wanted)
+    {
+        if (snapshot.StartsWith(Scratch.Prefix, StringComparison.Ordinal)) return false;
+        if (wanted is null) return true;
+
+        return RequestedIndices.Matches(wanted, snapshot) || RequestedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
+    }
+
+    private async Task<SkippedIndex?> ObstacleAsync(
+        DamagedIndex index, IndexSettings settings, CancellationToken cancellation)
+    {
+        var block = Blocks.FirstOrDefault(settings.IsOn);
+        if (block is not null) return _alternatives.Blocked(index.Name, block);
+
+        if (!index.IsAllLost)
+        {
+            var why = Faithfulness.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
+            if (why is not null) return await _alternatives.UnfaithfulAsync(index, why, cancellation);
+            if (site.ByCommands) return await _alternatives.WithoutTunnelAsync(index, cancellation);
+        }
+
+        var lack = LackOfRoom(index, settings);
+        if (lack is null) return null;
+
+        return new(index.Name, new(
+            $"there is not enough disk space for the temporary copies of {index.Name}: {lack}",
+            $"add larger volumes, or delete data that you do not need: {Advice.Docs("disk-full")}"));
+    }
+
+    /// <summary>
+    /// Returns why the temporary copies do not fit, or null. A repair needs two copies if some shards survived, and otherwise one. The
+    /// copies have no replicas.
+    /// </summary>
+    private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
+    {
+        // The copies from an interrupted run are deleted first, which frees the space for the new copies.
+        if (site.Seen.Names.Contains(Scratch.SavedCopyOf(index.Name))) return null;
+
+        var all = settings.All.ToDictionary();
+        all["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";
+        var copies = new Dictionary<string, IndexSettings> { [index.Name] = new(index.Name, all) };
+        var withCopies = site.Seen with { Indices = copies };
+        return withCopies.Lacks(index.Snapshot, [new(index.Name, index.Name)]).FirstOrDefault();
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text.Json;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Running;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>Lists the indices whose repair is unfinished. It has its own SSM parameter, so no other restore overwrites it.</summary>
+/// <param name="Cluster">The UUID of the cluster that has these indices.</param>
+internal sealed record RepairRecord(string Cluster, IReadOnlyList<OpenRepair> Open)
+{
+    private static readonly JsonSerializerOptions Strict = new()
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    /// <summary>Parses a record. Returns an empty record if the text is invalid or belongs to another cluster.</summary>
+    public static RepairRecord Parse(string? text, string cluster)
+    {
+        var record = RecordStore.Parse<RepairRecord>(text, Strict);
+        var isOurs = record?.Cluster == cluster && record.Open.All(repair => repair is not null);
+        return isOurs ? record! : new(cluster, []);
+    }
+
+    public OpenRepair? Of(string index) => Open.FirstOrDefault(repair => repair.Index == index);
+
+    public RepairRecord With(OpenRepair repair) => this with { Open = [.. Without(repair.Index).Open, repair] };
+
+    public RepairRecord Without(string index) => this with { Open = [.. Open.Where(repair => repair.Index != index)] };
+
+    public override string ToString() => Open.Count == 0 ? RestoreRecord.None : JsonSerializer.Serialize(this);
+}
+
+/// <summary>The state that is needed to resume a repair and cannot be read from the cluster.</summary>
+/// <param name="Snapshot">The snapshot that has the lost shards.</param>
+/// <param name="Lost">The shards to refill from the snapshot.</param>
+internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
+{
+    /// <inheritdoc cref="DamagedIndex.Emptied"/>
+    public int[] Emptied { get; init; } = [];
+
+    /// <summary>The index's original state. Null until this release of Quorum starts to change the index.</summary>
+    public IndexBefore? Before { get; init; }
+
+    /// <summary>The replacement for the index, or null until the replacement is verified.</summary>
+    public Replacement? Replacement { get; init; }
+
+    /// <summary>True once the index has been replaced and compared, so that only the cleanup is left.</summary>
+    public bool IsProved { get; init; }
+
+    /// <summary>Returns true once Elasticsearch has accepted the restore onto the index.</summary>
+    public bool HasReplaced(IndexDefinition today) =>
+        Replacement is not null && today.Uuid == Before?.Uuid && today.History != Before?.History;
+
+    public override string ToString() => DamagedIndex.Label(Index, Lost);
+}
+
+/// <summary>The state of an index before its repair began.</summary>
+internal sealed record IndexBefore(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
+
+/// <summary>The snapshot index that is restored over a damaged index.</summary>
+/// <param name="Name">The index's name in <paramref name="Snapshot"/>.</param>
+/// <param name="Copy">The verified index in the cluster that has the same content.</param>
+internal sealed record Replacement(string Snapshot, string Name, string Copy);

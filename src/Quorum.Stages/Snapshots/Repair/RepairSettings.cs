@@ -1,0 +1,77 @@
+using System.IO.Enumeration;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>Chooses the settings of the temporary copies, and preserves the current settings of the repaired index.</summary>
+/// <param name="today">The damaged index.</param>
+/// <param name="deadFilters">The index's allocation filters that match no node and would prevent any restore.</param>
+internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string> deadFilters)
+{
+    private const string Replicas = "index.number_of_replicas", AutoExpand = "index.auto_expand_replicas";
+
+    /// <summary>The settings that Elasticsearch manages internally.</summary>
+    private static readonly string[] Internal =
+    [
+        "index.uuid", "index.history.uuid", "index.provided_name", "index.creation_date", "index.version.*",
+        "index.verified_*", "index.routing.allocation.initial_recovery.*",
+    ];
+
+    /// <summary>
+    /// The settings that are never taken from a snapshot. A temporary copy must accept documents unchanged, and no lifecycle policy may
+    /// delete it.
+    /// </summary>
+    private static readonly string[] NeverRestored =
+    [
+        "index.blocks.*", "index.verified_*", "index.lifecycle.*", "index.default_pipeline", "index.final_pipeline",
+        "index.routing.allocation.*",
+    ];
+
+    /// <summary>
+    /// The settings that a temporary copy takes from the live index, so that the copy is allocated to the same nodes and accepts the same
+    /// mappings.
+    /// </summary>
+    private static readonly string[] Shared =
+    [
+        "index.routing.allocation.require.*", "index.routing.allocation.include.*",
+        "index.routing.allocation.exclude.*", "index.analysis.*", "index.similarity.*",
+        "index.mapping.*.limit", "index.max_*_diff",
+    ];
+
+    public IndexRestoreRequest ForCopy(string name, string copy)
+    {
+        var settings = TodaysWhere(setting => IsAmong(Shared, setting));
+        settings[Replicas] = "0";
+        if (today[AutoExpand] is not null) settings[AutoExpand] = "false";
+        return new(name, copy, settings, NeverRestored);
+    }
+
+    /// <param name="copy">A copy restored from the same snapshot, which shows the settings in that snapshot.</param>
+    public IndexRestoreRequest InPlace(string name, string index, IndexDefinition copy)
+    {
+        // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
+        var settings = TodaysWhere(setting => IsSetForCopies(setting) || today[setting] != copy[setting]);
+        var removedSince = copy.Settings
+            .Select(setting => setting.Key)
+            .Where(setting => today[setting] is null && !IsAmong(Internal, setting))
+            .ToList();
+
+        // A restore cannot ignore auto_expand_replicas, so set it to false instead.
+        if (removedSince.Remove(AutoExpand)) settings[AutoExpand] = "false";
+        return new(name, index, settings, [.. NeverRestored, .. removedSince]);
+    }
+
+    private static bool IsSetForCopies(string setting) =>
+        setting is Replicas or AutoExpand || IsAmong(NeverRestored, setting) || IsAmong(Shared, setting);
+
+    private JsonObject TodaysWhere(Func<string, bool> isWanted)
+    {
+        var usable = today.Settings.Where(setting => setting.Value is not null && !deadFilters.Contains(setting.Key));
+        var wanted = usable.Where(setting => isWanted(setting.Key) && !IsAmong(Internal, setting.Key));
+        return new(wanted.Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone())));
+    }
+
+    private static bool IsAmong(string[] patterns, string setting) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, setting, ignoreCase: false));
+}

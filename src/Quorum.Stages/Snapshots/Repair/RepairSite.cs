@@ -1,0 +1,50 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Rollout;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>The cluster in which indices are repaired, and the connection to it.</summary>
+/// <param name="Client">The superuser's client.</param>
+/// <param name="Seen">The cluster's state at planning time.</param>
+/// <param name="Slots">The names of all slots.</param>
+internal sealed record RepairSite(
+    ElasticsearchClient Client, RestoreSite Seen, string ClusterName, IReadOnlyList<string> Slots, IClock Clock)
+{
+    public const string Repository = RepositoryGoal.DefaultName;
+
+    private static readonly ElasticsearchVersion FirstToHideVectors = new(9, 2, 0);
+
+    public IProgress<StageProgress> Progress { get; init; } = new SynchronousProgress<StageProgress>(_ => { });
+
+    /// <summary>True if requests are sent through RunCommand. They must then contain no documents, because AWS keeps a history.</summary>
+    public bool ByCommands { get; init; }
+
+    public bool ByTunnel { get; init; }
+
+    /// <summary>True if the nodes store vectors outside <c>_source</c>, so that a search must request them explicitly.</summary>
+    public bool HidesVectors => Seen.Oldest >= FirstToHideVectors;
+
+    /// <exception cref="StageException">A shard cannot be restored.</exception>
+    public async Task AwaitPrimariesAsync(string index, CancellationToken cancellation)
+    {
+        try
+        {
+            await new RestoreWatch(Client, Clock, Progress).PrimariesAsync([index], cancellation);
+        }
+        catch (StageException stuck)
+        {
+            // Replace the default advice to delete the partly restored index, because that would lose the index's aliases.
+            throw new StageException(stuck.Message, $"delete nothing; fix the cause, then {Advice.Again}", stuck);
+        }
+    }
+
+    public Wait WaitFor(string what, TimeSpan limit) =>
+        new(what, limit, Wait.Growing(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), Clock);
+
+    public async Task<List<ShardCopy>> PrimariesAsync(string index, CancellationToken cancellation)
+    {
+        var copies = await Client.ShardsOfAsync([index], cancellation);
+        return [.. copies.Where(copy => copy.Index == index && copy.Primary)];
+    }
+}

@@ -1,0 +1,57 @@
+using Amazon.SimpleSystemsManagement;
+using Quorum.Clients.Changes;
+using Quorum.Running;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Stores the <see cref="RepairRecord"/> in SSM. Earlier releases recorded unfinished refills in the <see cref="RestoreRecord"/>, and these
+/// are read as unfinished repairs too.
+/// </summary>
+internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
+{
+    private readonly RecordStore _records = new(ssm, parameterPath);
+    private bool _hasRefills;
+
+    public RepairRecord Record { get; private set; } = new(clusterUuid, []);
+
+    /// <param name="hasIndex">Returns true if the cluster has an index with the specified name.</param>
+    public async Task<RepairRecord> ReadAsync(Func<string, bool> hasIndex, CancellationToken cancellation)
+    {
+        Record = RepairRecord.Parse(await _records.ReadAsync(RecordName.Repair, cancellation), clusterUuid);
+
+        var restore = RestoreRecord.Parse(await _records.ReadAsync(RecordName.Restore, cancellation));
+        var isOurs = restore?.Request?.StartsWith(clusterUuid, StringComparison.Ordinal) == true;
+        if (!isOurs || restore is not { Refilling.Count: > 0 }) return Record;
+
+        _hasRefills = true;
+        foreach (var (index, shards) in restore.Refilling)
+        {
+            // Earlier releases deleted the temporary copy before they cleared the record. A missing copy means the refill is done.
+            var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
+            if (isUnfinished && Record.Of(index) is null)
+                Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
+        }
+
+        return Record;
+    }
+
+    /// <returns>True if refills were copied from the restore record, which then no longer needs them.</returns>
+    public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
+    {
+        if (_hasRefills) await WriteAsync(Record, cancellation);
+        return _hasRefills;
+    }
+
+    public Task SaveAsync(OpenRepair repair, CancellationToken cancellation) => WriteAsync(Record.With(repair), cancellation);
+
+    public Task RemoveAsync(string index, CancellationToken cancellation) =>
+        WriteAsync(Record.Without(index), cancellation);
+
+    private async Task WriteAsync(RepairRecord record, CancellationToken cancellation)
+    {
+        await _records.WriteAsync(RecordName.Repair, $"{record}", cancellation);
+        Record = record;
+    }
+}

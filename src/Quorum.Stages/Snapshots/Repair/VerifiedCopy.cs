@@ -1,0 +1,123 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Builds and verifies the replacement for a damaged index, without changing that index. Surviving shards are copied by snapshot, so their
+/// files stay identical. Only the documents of lost shards pass through this machine.
+/// </summary>
+internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDefinition today, RepairSettings settings)
+{
+    private readonly Scratch _scratch = new(site, index.Name);
+    private readonly ShardContent _content = new(site);
+
+    /// <summary>Restores the index from its snapshot under a temporary name. Writes need not be blocked for this step.</summary>
+    /// <exception cref="StageException">The copy does not match the checksum recorded in the snapshot.</exception>
+    public async Task RestoreSavedAsync(CancellationToken cancellation)
+    {
+        var order = settings.ForCopy(index.Name, _scratch.SavedCopy);
+        await _scratch.RestoreAsync(index.Snapshot.Snapshot, order, cancellation);
+
+        var noted = SnapshotChecksums.Noted(index.Snapshot, index.Name);
+        if (noted is null) return;
+
+        var digest = await IndexDigest.ReadUpToAsync(site.Client, order.As, IndexDigest.MostDocuments, cancellation);
+        if (SnapshotChecksums.Text(digest) == noted) return;
+
+        throw new StageException(
+            $"The restored copy of {index.Name} does not match the checksum in snapshot {index.Snapshot.Snapshot}.",
+            $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
+    }
+
+    /// <summary>Builds the replacement. Writes to the index must be blocked, and its readable shards must be open.</summary>
+    /// <exception cref="UnfaithfulCopyException">The copied documents differ from the originals.</exception>
+    public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
+    {
+        if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
+
+        var complete = _scratch.CompleteCopy;
+        await _scratch.SnapshotAsync(_scratch.SurvivorsSnapshot, index.Name, index.Missing.Length, cancellation);
+        var order = settings.ForCopy(index.Name, complete) with { IsPartial = true };
+        await _scratch.RestoreAsync(_scratch.SurvivorsSnapshot, order, cancellation);
+
+        foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
+        var replacement = await SaveAsync(complete, cancellation);
+
+        // Compare last, to also detect a write that was still in flight when the block was set.
+        if (await _content.AreSameAsync(index.Name, complete, index.Surviving, cancellation)) return replacement;
+
+        throw new StageException(
+            $"The surviving shards of {index.Name} changed while they were copied.",
+            $"stop the clients that write to the index, then {Advice.Again}");
+    }
+
+    private async Task<Replacement> WithTodaysMappingsAsync(CancellationToken cancellation)
+    {
+        var copy = _scratch.SavedCopy;
+        var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
+        if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
+
+        // A restore always uses the snapshot's mappings, so the current mappings must first be saved in a new snapshot.
+        await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
+        return await SaveAsync(copy, cancellation);
+    }
+
+    private async Task<Replacement> SaveAsync(string copy, CancellationToken cancellation)
+    {
+        await _scratch.SnapshotAsync(_scratch.ProvedSnapshot, copy, missing: 0, cancellation);
+        return new(_scratch.ProvedSnapshot, copy, copy);
+    }
+
+    private async Task RefillAsync(int shard, CancellationToken cancellation)
+    {
+        var complete = _scratch.CompleteCopy;
+        var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
+
+        // Clients may have written to a shard since an earlier release emptied it. Keep those documents, which may be newer.
+        var present = new HashSet<string>();
+        var expected = await SumAsync(complete, "reading", NotePresent);
+        expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));
+
+        await site.Client.RefreshAsync(complete, cancellation);
+        var found = await SumAsync(complete, "comparing", Task.FromResult);
+        if (!found.Matches(expected))
+            throw new UnfaithfulCopyException(
+                $"the documents of shard {shard} differed after copying ({expected.Count} expected, {found.Count} read back)");
+
+        Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
+            _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
+
+        Task<FoundDocument[]> NotePresent(FoundDocument[] page)
+        {
+            present.UnionWith(page.Select(document => document.Id));
+            return Task.FromResult(page);
+        }
+
+        async Task<FoundDocument[]> CopyLackingAsync(FoundDocument[] page)
+        {
+            var lacking = Array.FindAll(page, document => !present.Contains(document.Id));
+            if (lacking.Length > 0) await CopyAsync(lacking, cancellation);
+            return lacking;
+        }
+    }
+
+    private async Task CopyAsync(FoundDocument[] documents, CancellationToken cancellation)
+    {
+        try
+        {
+            await site.Client.CopyDocumentsAsync(_scratch.CompleteCopy, documents, cancellation);
+        }
+        catch (ElasticsearchException e)
+            when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
+        {
+            throw new UnfaithfulCopyException($"the current index refuses documents of the snapshot ({e.Type})");
+        }
+    }
+}
+
+/// <summary>The lost shards' documents cannot be copied as they are.</summary>
+internal sealed class UnfaithfulCopyException(string why) : StageException(why, Advice.Docs("restore"));

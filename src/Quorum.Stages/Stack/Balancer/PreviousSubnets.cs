@@ -1,0 +1,139 @@
+using Pulumi.Automation;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Config;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Balancer;
+
+/// <summary>
+/// Removes the load balancer from a zone that the cluster is leaving. Pulumi's provider would replace the balancer, although AWS can change
+/// it in place. A first update therefore keeps the subnet, Quorum detaches it, and a second update deletes it.
+/// </summary>
+/// <param name="settings">The settings that apply after both updates.</param>
+internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
+{
+    private static readonly TimeSpan RemovalLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(15));
+
+    private readonly GraphResource? _balancer = stack.State.Graph.Named(BalancerGuard.Name);
+    private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).Former;
+    private string[] _leaving = [];
+    private string? _obstacle;
+
+    /// <summary>The settings of the first update. A zone that stays only for the balancer needs no NAT gateway.</summary>
+    public QuorumSettings Kept => (_leaving, _zone) switch
+    {
+        ([], _) => settings,
+        (_, null) => KeptOnlyInTheBalancer,
+        (_, { } zone) => Keeping(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
+    };
+
+    /// <summary>The settings whose preview has the steps of both updates.</summary>
+    public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
+
+    private QuorumSettings KeptOnlyInTheBalancer => Keeping(settings.Infra.Kept with { BalancerSubnets = _leaving });
+
+    private bool CanBeRemoved => _leaving.Length > 0 && _obstacle is null;
+
+    private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
+
+    /// <summary>
+    /// Finds the subnets to remove. Queries AWS only if the stack's balancer has a subnet that the settings no longer use.
+    /// </summary>
+    public static async Task<PreviousSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
+    {
+        var previous = new PreviousSubnets(stack, settings, cancellation);
+        previous._leaving = previous.GivenUp();
+        if (previous._leaving.Length > 0) previous._obstacle = await AwsFailures.OrElse(Failed, previous.CompareWithAwsAsync);
+        return previous;
+    }
+
+    /// <summary>
+    /// Removes the subnets from the load balancer and its Pulumi state. A failure is only a warning, because an unused subnet does no harm.
+    /// </summary>
+    /// <returns>True if the subnets were removed, so that the second update must run.</returns>
+    public async Task<bool> TryRemoveAsync(IClock clock)
+    {
+        if (!CanBeRemoved) return false;
+
+        stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_leaving));
+        // If this process is killed, the repair note makes the next run refresh the load balancer.
+        await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
+        _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
+        await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
+        return _obstacle is null;
+    }
+
+    /// <summary>
+    /// Adds the load balancer's subnet change to the plan, because Pulumi does not see it. Adds a warning instead if the change is blocked.
+    /// </summary>
+    public StackPlan AddTo(StackPlan plan)
+    {
+        if (_balancer is null || _leaving is []) return plan;
+        if (_obstacle is not null) return plan with { Warnings = [.. plan.Warnings, Warn()] };
+        if (plan.Steps.Any(step => step.Urn == _balancer.Urn)) return plan;
+
+        return plan with
+        {
+            Steps = [.. plan.Steps, new(_balancer.Urn, _balancer.Type, OperationType.Update)],
+            Changes = [.. plan.Changes, new("update", _balancer.Type, _balancer.Name, "subnets")],
+            Same = plan.Same - 1,
+        };
+    }
+
+    private string Warn()
+    {
+        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the previous zone, because {_obstacle}. "
+            + $"Each deployment tries again; see {Advice.Docs("zone-lost")}";
+
+        // Log the warning too, because the stack update that follows a drain prints no summary of its own.
+        stack.Log.Warn(warning);
+        return warning;
+    }
+
+    private string[] GivenUp()
+    {
+        var infra = settings.Infra;
+        if (_balancer is null || !infra.LoadBalancer || infra.Kept.FormerZone is not null) return [];
+
+        var present = _balancer.Texts("subnets").ToList();
+        if (_zone is not null) return [.. present.Where(id => id == stack.State.Graph.Named($"private-{_zone.Letter}")?.Id)];
+
+        var staysInAGivenNetwork = present.Intersect(infra.SubnetIds).Any();
+        return staysInAGivenNetwork ? [.. present.Except(infra.SubnetIds)] : [];
+    }
+
+    /// <returns>What prevents the removal, or null.</returns>
+    private async Task<string?> CompareWithAwsAsync()
+    {
+        // A load balancer has only one subnet per zone, so it cannot keep an old subnet whose replacement is in the same zone.
+        var found = await FindAsync();
+        _leaving = [.. _leaving.Where(id => found?.Zones.GetValueOrDefault(id) is { } zone && !settings.Infra.Zones.Contains(zone))];
+        if (_leaving is [] || BalancerGuard.ServiceIn(stack.State.Graph)?.Id is not { } service) return null;
+
+        var endpoints = await Client.EndpointsOfAsync(service);
+        return endpoints is [] ? null : $"AWS cannot remove a subnet while VPC endpoints are connected ({Words.List(endpoints)})";
+    }
+
+    /// <inheritdoc cref="CompareWithAwsAsync"/>
+    private async Task<string?> RemoveAsync(IClock clock)
+    {
+        if (await FindAsync() is { } found) await Client.SetSubnetsAsync(found.Arn, found.Zones.Keys.Except(_leaving));
+
+        var wait = new Wait("the load balancer to leave the previous zone", RemovalLimit, Pauses, clock);
+        return await wait.UntilAsync(HasLeftAsync, cancellation) ? null : $"AWS has not removed it within {Durations.Text(RemovalLimit)}";
+
+        async Task<bool> HasLeftAsync() => await FindAsync() is not { } now || !_leaving.Any(now.Zones.ContainsKey);
+    }
+
+    private Task<FoundBalancer?> FindAsync() => Client.FindAsync(_balancer!.Text("name")!);
+
+    private QuorumSettings Keeping(KeptSlots kept) => settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
+
+    private static string? Failed(Exception failure) => $"a call to AWS failed ({failure.Message})";
+}

@@ -1,0 +1,94 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Settings;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Stack;
+
+/// <summary>
+/// Finds slots whose tags are on more than one volume. A running instance keeps its volume, but a new instance cannot determine which
+/// volume to attach.
+/// </summary>
+internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, CancellationToken cancellation)
+{
+    private const string Unread = "The slots' volumes could not be read", Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
+
+    public static string Untag(string volumes, QuorumSettings settings) =>
+        $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
+
+    /// <summary>
+    /// Checks for duplicate volumes. A slot that is down does not block the update, because a deployment must still be able to revoke a
+    /// login.
+    /// </summary>
+    /// <returns>A warning for each slot that has several volumes. The list is empty if the role cannot read the volumes.</returns>
+    /// <exception cref="StageException">A duplicate volume is attached instead of the stack's volume.</exception>
+    public async Task<IEnumerable<string>> CheckAsync(ResourceGraph stack)
+    {
+        var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
+        var unused = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
+        if (unused.Count > 0)
+            throw Refusal("The plan was stopped before anything changed. A slot is not using the volume that the stack manages", unused);
+
+        return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
+    }
+
+    /// <exception cref="StageException">The roll would replace the instance of a slot that has several volumes.</exception>
+    public async Task RequireNoneAsync(Goal goal, IInstancePort instances)
+    {
+        if (!goal.Refreshes) return;
+
+        var running = await AwsFailures.Explain(Unread, Permissions, () => instances.ReadAsync(goal, cancellation).AsTask());
+        await RequireNoneAsync([.. goal.Slots.Where((_, index) => running.BehindOf(index, goal) is not null).Select(slot => slot.Name)]);
+    }
+
+    /// <param name="slots">The slots whose instances are about to be terminated.</param>
+    public async Task RequireNoneAsync(IReadOnlyList<string> slots)
+    {
+        if (await RefusalAsync(slots) is { } refusal) throw refusal;
+    }
+
+    public async Task<StageException?> RefusalAsync(IReadOnlyList<string> slots)
+    {
+        if (slots.Count == 0) return null;
+
+        var found = await AwsFailures.Explain(Unread, Permissions, () => FindAsync(stack: null));
+        var affected = found.FindAll(each => slots.Contains(each.Slot));
+        return affected is [] ? null : Refusal("No instance was replaced, because a slot would be unable to start again", affected);
+    }
+
+    private async Task<List<Conflict>> FindAsync(ResourceGraph? stack) =>
+    [
+        .. from volume in await ec2.SlotVolumesAsync(settings.ClusterName, cancellation)
+           where volume.State?.Value is not ("deleting" or "deleted")
+           let slot = volume.Tags.Value(SlotTag)!
+           let isInTheStack = volume.VolumeId == stack?.Named(DriftGuard.VolumeOf(slot))?.Id
+           orderby isInTheStack descending, volume.IsAttached() descending, volume.CreateTime
+           group volume by slot into volumes
+           where volumes.Count() > 1
+           select new Conflict(volumes.Key, volumes.First(), [.. volumes.Skip(1)]),
+    ];
+
+    private StageException Refusal(string what, List<Conflict> conflicts) => new(
+        $"{what}:{string.Concat(conflicts.Select(each => $"{Environment.NewLine}  {each.Problem}"))}",
+        $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
+
+    // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
+    private string RemedyFor(Conflict conflict) => conflict.IsOnlyAnotherAttached
+        ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} and delete that volume; "
+            + $"otherwise remove the tag: {Untag(conflict.OtherIds, settings)}"
+        : $"remove the tag: {Untag(conflict.OtherIds, settings)}";
+
+    private sealed record Conflict(string Slot, Volume Own, List<Volume> Others)
+    {
+        public bool IsOnlyAnotherAttached => !Own.IsAttached() && Others.Exists(other => other.IsAttached());
+
+        public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
+
+        public string Problem =>
+            $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, so no new instance can start that slot";
+    }
+}

@@ -1,0 +1,96 @@
+using Quorum.Alarms;
+using Quorum.Certificates;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Expiry;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra.Alarms;
+using Quorum.Logins;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.Status;
+
+/// <summary>
+/// Lists everything that expires, such as certificates and API keys. This is read-only and needs only the nightly role's permissions. The
+/// list also reports any part that could not be read.
+/// </summary>
+internal sealed class ExpiryReader(ProvisionedCluster cluster)
+{
+    private readonly StageContext _context = cluster.Context;
+
+    /// <summary>False if the cluster is known to be unreachable. Items that must be read from the cluster are then omitted.</summary>
+    public bool QueriesCluster { get; init; } = true;
+
+    public async Task<ExpiryList> ReadAsync(CancellationToken cancellation)
+    {
+        var lives = cluster.Certificates.ReadAsync(cancellation);
+        var parts = await Task.WhenAll(
+            TryAsync("the certificates", async () => await lives is { } known ? [.. CertificateExpiries.Of(known)] : []),
+            TryAsync("the API keys", () => KeysAsync(cancellation)),
+            TryAsync("EC2's scheduled events", () => InstancesAsync(cancellation)),
+            TryAsync("the alarm email subscriptions", () => MailAsync(cancellation)),
+            TryAsync("the Elasticsearch version's end of support", () => VersionAsync(cancellation)));
+
+        var all = parts.SelectMany(part => part.Found).OrderBy(expiry => expiry.At);
+        var unread = parts.Select(part => part.Unread).OfType<string>();
+        if (lives.IsCompletedSuccessfully && (await lives)?.WhyHttpsIsUnread is { } why)
+            unread = unread.Append($"your HTTPS certificate could not be checked: {why}");
+
+        return new(_context.Clock.Now, [.. all], [.. unread]);
+    }
+
+    private static async Task<(IReadOnlyList<ExpiringItem> Found, string? Unread)> TryAsync(
+        string what, Func<Task<IReadOnlyList<ExpiringItem>>> read)
+    {
+        try
+        {
+            return (await read(), null);
+        }
+        catch (Exception failure)
+            when (failure is StageException or ElasticsearchException or TransientPortException or RefusedPortException)
+        {
+            return ([], $"{what} could not be checked: {failure.Message}");
+        }
+    }
+
+    private async Task<IReadOnlyList<ExpiringItem>> KeysAsync(CancellationToken cancellation)
+    {
+        if (!QueriesCluster || await cluster.LoginAsync(ClusterUse.Smoke, cancellation) is null) return [];
+
+        var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
+        var keys = await KeyExpiries.ReadAsync(client, _context.Clock.Now, cancellation);
+
+        // A deployment never creates an API key through RunCommand, because the key would remain in the command history.
+        return client.UsesRunCommand ? [.. keys.Select(key => key with { ByDeploy = false })] : keys;
+    }
+
+    private async Task<IReadOnlyList<ExpiringItem>> InstancesAsync(CancellationToken cancellation)
+    {
+        var events = await ScheduledEvents.ReadAsync(_context.Aws.Ec2, cluster.Infra.ClusterName, cancellation);
+        return [.. events.Select(InstanceExpiry.Of)];
+    }
+
+    /// <summary>
+    /// Checks the subscriptions of the deployed alarm addresses. An address that is only in the checkout is not subscribed yet.
+    /// </summary>
+    private async Task<IReadOnlyList<ExpiringItem>> MailAsync(CancellationToken cancellation)
+    {
+        if (cluster.Infra.AlarmEmails is not { } addresses) return [];
+
+        var topic = AlarmTopic.Arn(_context.Settings.Infra);
+        var subscribers = await TopicSubscribers.ReadAsync(_context.Aws, topic, cancellation);
+        return new AlarmAudience(addresses.Split(','), subscribers).Expiries;
+    }
+
+    /// <summary>
+    /// Returns the end of support of the version that ECS runs. The checkout may specify a version that is not deployed yet.
+    /// </summary>
+    private async Task<IReadOnlyList<ExpiringItem>> VersionAsync(CancellationToken cancellation)
+    {
+        var services = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, cancellation);
+        var oldest = services.Slots.Select(slot => slot.Version).Where(version => version.IsKnown).DefaultIfEmpty().Min();
+        return VersionExpiry.Of(oldest, _context.Settings.KnownVersions) is { } support ? [support] : [];
+    }
+}

@@ -1,0 +1,121 @@
+using Infra.Tests.Policies;
+using Quorum.Infra;
+using Quorum.LocalCloud.Iam;
+using Quorum.Provisioning;
+using Quorum.Stack.Engines;
+
+namespace Infra.Tests.Provider;
+
+/// <summary>Records the real provider's calls, and checks with the IAM simulator that the deploy role may make them.</summary>
+[Trait(Tier.Name, Tier.Scheduled)]
+[Trait("Weight", "150")]
+public sealed class ProviderPermissionsTests
+{
+    private static readonly InfraConfig Everything = Configs.Full with { SlotsPerZone = 1, DedicatedMasters = false, Kibana = true };
+
+    /// <summary>
+    /// The starting configuration. It has no endpoint service, because every change to the load balancer would then need an administrator.
+    /// </summary>
+    private static readonly InfraConfig Start = Everything with { EndpointPrincipals = [], ClientCidrs = [], BastionSshCidr = "" };
+
+    private readonly List<string> _refused = [];
+    private readonly SortedSet<string> _judged = [];
+    private List<string> _policies = [];
+
+    [Fact]
+    public async Task Calls_OfARefreshAndOfEachChangeThatNeedsNoAdministrator_AreAllowedToTheDeployRole()
+    {
+        using var account = await MotoAccount.StartAsync(Everything);
+        await account.ApplyAsync(Everything);
+
+        // Use the applied policies, because they contain the resource ids that moto assigned.
+        _policies = [.. RolePolicies.Of["deploy"].Append("policy-deploy-kibana").Select(name => $"{account.Applied(name)["policy"]}")];
+        Assert.Contains(account.TakePermissions(), right => right.Action == "iam:CreateRole" && !Allows(right));
+
+        await account.PlanAsync(Everything);
+        Judge(account, "a refresh");
+        await account.ApplyAsync(Start, refresh: false);
+        account.TakePermissions();
+
+        await ChangeAsync(account, "a growth", Start with { SlotsPerZone = 2 });
+        await ChangeAsync(account, "a shrinking", Start);
+
+        // An apply takes minutes, so many options change at once. Boolean options come last, because they remove resources.
+        var options = InfraConfigKeys.All.Where(key => key.Name != "slotsPerZone").ToLookup(key => bool.TryParse(key.Get(Start), out _));
+        var withValues = await ChangeAllAsync(account, Start, options[false]);
+        await ChangeAllAsync(account, withValues, options[true]);
+        await ChangeAsync(account, "the switches, back", withValues);
+
+        Assert.True(_refused is [], string.Join('\n', _refused));
+        Assert.Superset(new HashSet<string> { "ec2:CreateVolume", "ec2:DeleteVolume", "ec2:ModifyVolume", "ecs:UpdateCluster" }, _judged);
+    }
+
+    [Fact]
+    public async Task Volume_RestoredFromAnEbsSnapshotAndAdopted_IsNotReplaced()
+    {
+        using var account = await MotoAccount.StartAsync(Configs.Small);
+        await account.ApplyAsync(Configs.Small);
+        var former = account.Applied("es-a1-data");
+        var snapshot = await account.CallAsync("ec2", "create_snapshot", new { VolumeId = former["id"] });
+        var tags = former["tags"]!.AsObject().Select(tag => new { tag.Key, tag.Value });
+        var restored = await account.CallAsync("ec2", "create_volume", new
+        {
+            SnapshotId = snapshot["SnapshotId"],
+            AvailabilityZone = former["availability_zone"],
+            VolumeType = "gp2",
+            TagSpecifications = new[] { new { ResourceType = "volume", Tags = tags } },
+        });
+
+        await account.AdoptAsync("aws_ebs_volume.es-a1-data", $"{restored["VolumeId"]}");
+
+        Assert.Equal(["update es-a1-data"], (await account.PlanAsync(Configs.Small)).Select(step => $"{step.Action} {step.Name}"));
+    }
+
+    /// <returns>Null if the option affects no resource that moto supports, or if the change needs an administrator or --allow.</returns>
+    private static async Task<InfraConfig?> ChangedByTheDeployRoleAsync(InfraConfig config, InfraConfigKey key)
+    {
+        var changed = config.WithAnotherValue(key);
+        if (changed is null || changed.Validate().Any()) return null;
+
+        var before = await config.GraphAsync();
+        var after = ResourceGraph.Parse(await GraphExport.ExportAsync(changed, "dev"));
+        var steps = StackPlan.Between(before, after).Steps;
+        var isForAPerson = DriftGuard.ByHand(steps).Count > 0 || DriftGuard.Check(steps, allowed: []).Count > 0;
+        return isForAPerson || !steps.Any(step => TofuFile.Takes(after.ByUrn(step.Urn) ?? before.ByUrn(step.Urn)!)) ? null : changed;
+    }
+
+    private async Task<InfraConfig> ChangeAllAsync(MotoAccount account, InfraConfig config, IEnumerable<InfraConfigKey> keys)
+    {
+        var names = new List<string>();
+        foreach (var key in keys)
+        {
+            if (await ChangedByTheDeployRoleAsync(config, key) is not { } changed) continue;
+
+            config = changed;
+            names.Add(key.Name);
+        }
+
+        await ChangeAsync(account, string.Join(", ", names), config);
+        return config;
+    }
+
+    private async Task ChangeAsync(MotoAccount account, string change, InfraConfig config)
+    {
+        await account.ApplyAsync(config, refresh: false);
+        Judge(account, change);
+    }
+
+    private void Judge(MotoAccount account, string change)
+    {
+        var rights = account.TakePermissions();
+        Assert.NotEmpty(rights);
+
+        _judged.UnionWith(rights.Select(right => right.Action));
+        var refused = rights.Where(right => !Allows(right)).Select(right => $"{right.Action} on {right.Resource}").ToList();
+        _refused.AddRange(refused);
+        TestContext.Current.TestOutputHelper!.WriteLine($"{change}: {rights.Count} permissions; refused: [{string.Join(", ", refused)}]");
+    }
+
+    private bool Allows(NeededPermission right) =>
+        PolicyEvaluator.Evaluate(_policies, right.Action, right.Resource, right.Context) == Ruling.Allowed;
+}

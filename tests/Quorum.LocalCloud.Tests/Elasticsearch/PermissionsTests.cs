@@ -1,0 +1,158 @@
+using System.Text.Json;
+using Quorum.LocalCloud.Tests.Specification;
+using static Quorum.LocalCloud.Tests.Elasticsearch.SecuredCluster;
+
+namespace Quorum.LocalCloud.Tests.Elasticsearch;
+
+/// <summary>Tests permissions on simulated nodes. The end-to-end test <c>parity</c> checks the same rules on a real node.</summary>
+public sealed class PermissionsTests(SecuredCluster cluster) : IClassFixture<SecuredCluster>
+{
+    private const string ReadsAll = """{"indices":[{"names":"*","privileges":["read","view_index_metadata"]}]}""";
+    private const string OwnsShop = """{"indices":[{"names":"shop","privileges":["all"]}]}""";
+    private const string Monitors = """{"cluster":["monitor"]}""";
+    private const string NotModelled = "not modelled by the embedded Elasticsearch";
+
+    [Theory]
+    [InlineData(ReadsAll, "GET /.security-7/_search", 403, "on restricted indices [.security-7]")]
+    [InlineData(OwnsShop, "GET /shop,.tasks,billing/_count", 403, "on indices [billing] and restricted indices [.tasks]")]
+    [InlineData("superuser", "GET /.kibana_1/_doc/1", 200, "found")]
+    [InlineData("superuser", "DELETE /.kibana_1", 403, "indices:admin/delete")]
+    [InlineData("superuser", "PUT /.security-7", 403, "indices:admin/create")]
+    [InlineData("viewer", "GET /shop/_count", 200, "count")]
+    [InlineData("viewer", "GET /.dotted/_count", 403, "on indices [.dotted]")]
+    [InlineData(Monitors, "GET /_index_template", 200, "index_templates")]
+    [InlineData("""{"indices":[{"names":"*","privileges":["view_index_metadata"]}]}""", "GET /_resolve/index/shop", 200, "shop")]
+    [InlineData("""{"indices":[{"names":"/sh(o|i)p/","privileges":["read"]}]}""", "GET /shop/_count", 200, "count")]
+    [InlineData(OwnsShop, "GET /_cat/recovery", 200, "shop")]
+    [InlineData("""{"cluster":["cluster:monitor/health_api"]}""", "GET /_health_report/disk", 200, "unknown")]
+    [InlineData(OwnsShop, "HEAD /none-*", 200, "")]
+    [InlineData(OwnsShop, "GET /sh*/_doc/1", 400, "does not support wildcards")]
+    [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/jvm", 200, "heap")]
+    [InlineData("""{"cluster":["cluster:monitor/nodes/stats"]}""", "GET /_nodes/stats/fs", 403, "cluster:monitor/allocation/stats")]
+    [InlineData("""{"cluster":["cluster:monitor/state"]}""", "GET /_cat/nodes", 403, "cluster:monitor/nodes/info")]
+    [InlineData("""{"indices":[{"names":"*","privileges":["indices:data/write/delete"]}]}""", "DELETE /shop/_doc/2", 403, "write/bulk]")]
+    public async Task Request_WithARole_GetsTheResponseOfARealNode(string role, string request, int status, string words)
+    {
+        var answer = await cluster.SendAsync(await cluster.UserAsync(role), request);
+
+        Assert.Contains(words, answer.Text);
+        Assert.Equal(status, answer.Status);
+    }
+
+    [Theory]
+    [InlineData(OwnsShop, "/_settings", "shop")]
+    [InlineData(OwnsShop, "/bill*/_settings", "")]
+    [InlineData("viewer", "/_settings", "billing shop")]
+    [InlineData(ReadsAll, "/_settings", ".dotted billing shop")]
+    [InlineData(ReadsAll, "/*,-shop,-.*/_settings", "billing")]
+    [InlineData(ReadsAll, "/_settings?expand_wildcards=all", ".dotted billing hidden shop")]
+    [InlineData("superuser", "/.*/_settings", ".dotted .kibana_1")]
+    public async Task Wildcard_WithARole_ExpandsToThePermittedIndices(string role, string target, string indices)
+    {
+        var answer = await cluster.SendAsync(await cluster.UserAsync(role), $"GET {target}");
+
+        Assert.Equal(200, answer.Status);
+        Assert.Equal(indices, string.Join(' ', answer.Json!.AsObject().Select(index => index.Key).Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public async Task MultiGet_OfAForeignIndex_IsRefusedForEachDocument()
+    {
+        var answer = await cluster.SendAsync(await cluster.UserAsync(OwnsShop), "POST /billing/_mget", """{"ids":["1"]}""");
+
+        Assert.Equal(200, answer.Status);
+        Assert.Contains("indices:data/read/mget[shard]", $"{answer.Json!["docs"]![0]!["error"]!["reason"]}");
+    }
+
+    [Theory]
+    [InlineData("superuser", "GET /.security-7/_search", null)]
+    [InlineData("superuser", "HEAD /shop/_doc/1", null)]
+    [InlineData(OwnsShop, "GET /shop,billing/_search?ignore_unavailable=true", null)]
+    [InlineData(OwnsShop, "POST /_security/user/_has_privileges", "{}")]
+    [InlineData("enrich_user", "GET /_cluster/health", null)]
+    [InlineData("""{"indices":[{"names":"/shop<1-9>?/","privileges":["read"]}]}""", "GET /shop/_count", null)]
+    [InlineData("""{"indices":[{"names":"shop","privileges":["indices:data/write/*"]}]}""", "PUT /shop/_doc/2", """{"a":1}""")]
+    public async Task Request_ForWhatTheSimulatorLacks_IsRefusedInItsOwnName(string role, string request, string? body)
+    {
+        var answer = await cluster.SendAsync(await cluster.UserAsync(role), request, body);
+
+        Assert.Contains(NotModelled, answer.Text);
+        Assert.Equal(400, answer.Status);
+    }
+
+    [Fact]
+    public async Task RunAs_WithThePermission_HasOnlyTheOtherUsersPermissions()
+    {
+        var other = await cluster.UserAsync(OwnsShop);
+
+        var who = await cluster.SendAsync(Elastic, "GET /_security/_authenticate", runAs: other);
+        var health = await cluster.SendAsync(Elastic, "GET /_cluster/health", runAs: other);
+
+        Assert.Equal(other, $"{who.Json!["username"]}");
+        Assert.Contains($"is unauthorized for user [elastic] run as [{other}]", health.Text);
+    }
+
+    [Theory]
+    [InlineData(Monitors, Elastic, 403)]
+    [InlineData("superuser", "no-such-user", 403)]
+    [InlineData("superuser", "", 401)]
+    public async Task RunAs_WithoutThePermissionOrTheUser_IsRefused(string role, string other, int status)
+    {
+        var answer = await cluster.SendAsync(await cluster.UserAsync(role), "GET /_cluster/health", runAs: other);
+
+        Assert.Equal(status, answer.Status);
+    }
+
+    [Theory]
+    [InlineData(" ann", 1, 400)]
+    [InlineData("änn", 1, 400)]
+    [InlineData("a", 508, 400)]
+    [InlineData("a", 507, 200)]
+    [InlineData("ann b@example.com", 1, 200)]
+    public async Task Name_OfAUserOrARole_MustBePrintableAsciiWithoutOuterBlanks(string part, int times, int status)
+    {
+        var name = Uri.EscapeDataString(string.Concat(Enumerable.Repeat(part, times)));
+
+        var user = await cluster.SendAsync(Elastic, $"PUT /_security/user/{name}", """{"password":"123456","roles":[]}""");
+        var role = await cluster.SendAsync(Elastic, $"PUT /_security/role/{name}", "{}");
+
+        Assert.Equal((status, status), (user.Status, role.Status));
+    }
+
+    [Theory]
+    [InlineData("user/odd", """{"password":12345678,"roles":[]}""")]
+    [InlineData("user/odd", """{"password":"123456","roles":[1]}""")]
+    [InlineData("user/odd", """{"password":"123456","roles":[],"enabled":"no"}""")]
+    [InlineData("user/odd", """{"password":"123456","roles":[],"metadata":"a"}""")]
+    [InlineData("user/kibana", """{"password":"123456","roles":[]}""")]
+    [InlineData("role/odd", """{"indices":[{"names":"a,b","privileges":["read"]}]}""")]
+    [InlineData("role/odd", """{"indices":[{"names":"/(a/","privileges":["read"]}]}""")]
+    public async Task Definition_ThatARealNodeRefuses_IsRefused(string path, string body)
+    {
+        var answer = await cluster.SendAsync(Elastic, $"PUT /_security/{path}", body);
+
+        Assert.Equal(400, answer.Status);
+        Assert.DoesNotContain(NotModelled, answer.Text);
+    }
+
+    [Fact]
+    public async Task User_OnItself_MayChangeItsPasswordButNotDisableItself()
+    {
+        var plain = await cluster.UserAsync("{}");
+        var admin = await cluster.UserAsync("superuser");
+        var password = JsonSerializer.Serialize(new { password = RecordedCluster.Password });
+
+        var own = await cluster.SendAsync(plain, $"PUT /_security/user/{plain}/_password", password);
+        var foreign = await cluster.SendAsync(plain, $"PUT /_security/user/{admin}/_password", password);
+        var disabled = await cluster.SendAsync(admin, $"PUT /_security/user/{admin}", """{"roles":[],"enabled":false}""");
+
+        Assert.Equal((200, 403, 400), (own.Status, foreign.Status, disabled.Status));
+    }
+
+    [Fact]
+    public async Task BuiltInUser_WithoutAPassword_ExistsButCannotUseTheBootstrapPassword()
+    {
+        Assert.Equal(200, (await cluster.SendAsync(Elastic, "GET /_security/user/kibana_system")).Status);
+        Assert.Equal(401, (await cluster.SendAsync("kibana_system", "GET /")).Status);
+    }
+}

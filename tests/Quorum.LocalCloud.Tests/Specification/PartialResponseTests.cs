@@ -1,0 +1,109 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+
+namespace Quorum.LocalCloud.Tests.Specification;
+
+/// <summary>
+/// Checks that no client call treats a partial response as complete. Each call in <see cref="ApiTour"/> is replayed against its recorded
+/// responses, with one marker of a partial result added. <see cref="SpecificationTests"/> ensures that every client method is covered.
+/// </summary>
+public sealed class PartialResponseTests(ITestOutputHelper output)
+{
+    private static readonly Dictionary<string, string> Signs = new()
+    {
+        ["node"] = """{"_nodes":{"total":3,"successful":2,"failed":1}}""",
+        ["tokens of a node"] = """{"nodes_credentials":{"_nodes":{"total":3,"successful":2,"failed":1}}}""",
+        ["shard"] = """{"_shards":{"total":3,"successful":2,"failed":1}}""",
+        ["absent shard"] = """{"_shards":{"total":3,"successful":2,"skipped":0,"failed":0}}""",
+        ["analyzers"] = """{"reload_analyzers_details":{"_shards":{"total":3,"successful":2,"failed":1}}}""",
+        ["timeout"] = """{"timed_out":true}""",
+        ["early end"] = """{"terminated_early":true}""",
+        ["not acknowledged"] = """{"acknowledged":false}""",
+        ["errors"] = """{"errors":true}""",
+        ["error count"] = """{"error_count":1}""",
+        ["failures"] = """{"failures":[{}]}""",
+        ["node failures"] = """{"node_failures":[{}]}""",
+        ["task failures"] = """{"task_failures":[{}]}""",
+    };
+
+    /// <summary>The calls that may succeed despite a partial response, and the markers that each call tolerates.</summary>
+    private static readonly Dictionary<string, string[]> MayReturn = new()
+    {
+        // The return value reports the timeout.
+        [nameof(ElasticsearchClient.WaitAsync)] = ["timeout"],
+        // The write is acknowledged although a replica failed.
+        [nameof(ElasticsearchClient.CreateDocumentAsync)] = ["shard", "absent shard"],
+        // Bulk calls check the result of each item themselves.
+        [nameof(ElasticsearchClient.BulkCreateAsync)] = ["errors"],
+        [nameof(ElasticsearchClient.CopyDocumentsAsync)] = ["errors"],
+        // The return value reports that no node gave a usable response.
+        [nameof(ElasticsearchClient.WhyAwayAsync)] = [.. Signs.Keys],
+        [nameof(ElasticsearchClient.ClusterOfAsync)] = [.. Signs.Keys],
+    };
+
+    [Fact]
+    public async Task EveryCall_WithAPartialResponse_Fails()
+    {
+        await using var cluster = new RecordedCluster(ApiSpecification.Eight);
+        var tour = new ApiTour(cluster);
+        await tour.RunAsync();
+
+        var believed = new List<string>();
+        var cases = 0;
+        foreach (var call in tour.Recorded.Where(call => call.Exchanges.Any(CanHoldASign)))
+        {
+            // Check first that the call succeeds with the unmodified response, so that any later failure is caused by the marker.
+            await RepeatAsync(call, "{}");
+
+            var method = call.Text.Split("Client.")[1].Split('(')[0];
+            foreach (var sign in Signs.ExceptBy(MayReturn.GetValueOrDefault(method, []), sign => sign.Key))
+            {
+                cases++;
+                var failure = await Record.ExceptionAsync(() => RepeatAsync(call, sign.Value));
+                if (failure is not ElasticsearchException) believed.Add($"{method}: {sign.Key}");
+            }
+        }
+
+        output.WriteLine($"{cases} cases");
+        Assert.True(cases > 50 * Signs.Count, $"only {cases} cases");
+        Assert.True(believed is [], $"{believed.Count} of {cases} partial responses were accepted:\n{string.Join('\n', believed)}");
+
+        async Task RepeatAsync(RecordedCall call, string sign)
+        {
+            using var http = new HttpMessageInvoker(new Playback(call.Exchanges, sign));
+            await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], Patient.Client with { RoundPause = TimeSpan.Zero }));
+        }
+    }
+
+    private static bool CanHoldASign(Exchange exchange) =>
+        exchange.Status < 300 && exchange.Answer.StartsWith('{') && !IsSurvey(exchange);
+
+    /// <summary>
+    /// Recognizes the request that a multi-node client occasionally sends to find a cluster member. The replay client knows only one node,
+    /// so it does not send this request.
+    /// </summary>
+    private static bool IsSurvey(Exchange exchange) => exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
+
+    /// <summary>Responds to each request with the next response that was recorded for the same method and URL.</summary>
+    private sealed class Playback(IEnumerable<Exchange> exchanges, string sign) : HttpMessageHandler
+    {
+        private readonly List<Exchange> _left = [.. exchanges];
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var exchange = _left.First(each => each.Method == request.Method.Method && each.Target == request.RequestUri!.PathAndQuery);
+            _left.Remove(exchange);
+
+            var body = CanHoldASign(exchange) ? WithSign(exchange.Answer) : exchange.Answer;
+            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)exchange.Status) { Content = new StringContent(body) });
+        }
+
+        private string WithSign(string answer)
+        {
+            var body = JsonNode.Parse(answer)!.AsObject();
+            foreach (var (name, value) in JsonNode.Parse(sign)!.AsObject()) body[name] = value!.DeepClone();
+            return body.ToJsonString();
+        }
+    }
+}

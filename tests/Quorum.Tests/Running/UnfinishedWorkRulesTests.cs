@@ -1,0 +1,56 @@
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Running.Unfinished;
+using Quorum.Tests.Images;
+
+namespace Quorum.Tests.Running;
+
+/// <summary>Tests the table of rules for unfinished commands, and checks that the manual has the same table.</summary>
+public sealed class UnfinishedWorkRulesTests
+{
+    private const string Head = "| unfinished | running it again | finished by | dropped by | refused meanwhile |\n";
+
+    /// <summary>All commands except Deploy, which is checked against the table stage by stage.</summary>
+    private static readonly string[] Commands = [.. UnfinishedWorkRules.Table.SelectMany(kind => kind.Commands).Except(["Deploy"])];
+
+    [Fact]
+    public void Command_ThatTheTableLacks_RunsBesideNothing()
+    {
+        Assert.All(Commands, earlier => Assert.Equal(WorkHandling.Waits, Meet("Defragment", earlier)));
+
+        var notRefused = Commands.Where(arriving => Meet(arriving, "Defragment") != WorkHandling.Waits);
+        Assert.Equal(["Destroy", "RenewCertificates", "RestoreData", "Snapshot", "StartSlots", "WipeSlot"], notRefused.Order());
+    }
+
+    [Fact]
+    public void Manual_OnUnfinishedCommands_HasTheTable()
+    {
+        var file = Path.Combine(Repository.Root, "docs", "when-a-run-fails.md");
+        var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(UnfinishedWorkRules.Table.Select(Row))}";
+        var place = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
+        if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, place.Replace(Page(), table));
+
+        Assert.True(place.Match(Page()).Value == table, $"{file} is not up to date. Run this test with QUORUM_ACCEPT=1.");
+
+        string Page() => File.ReadAllText(file).ReplaceLineEndings("\n");
+    }
+
+    /// <summary>Returns how a new command treats an unfinished one. The extra option makes two commands of the same name differ.</summary>
+    private static WorkHandling Meet(string arriving, string earlier) =>
+        UnfinishedWorkRules.HandlingOf(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
+
+    private static string Row(WorkKind kind)
+    {
+        var refused = Commands.Where(arriving => Meet(arriving, kind.Commands[0]) == WorkHandling.Waits);
+        WorkHandlingRule[] rules = [new(WorkHandling.Waits, [.. refused]), .. kind.Rules];
+        return $"| {Code(kind.Commands)} | {kind.Again} | "
+            + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Drops)} | {Cell(WorkHandling.Waits)} |\n";
+
+        string Cell(WorkHandling how) =>
+            string.Join("; ", rules.Where(rule => rule.Handling == how && rule.Commands is not []).Select(Describe));
+    }
+
+    private static string Describe(WorkHandlingRule rule) => Code(rule.Commands) + (rule.Condition is null ? "" : $" if {rule.Condition}");
+
+    private static string Code(string[] commands) => string.Join(", ", commands.Select(command => $"`{command}`"));
+}

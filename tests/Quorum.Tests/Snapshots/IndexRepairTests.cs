@@ -1,0 +1,311 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Repair;
+using Quorum.Tests.Certificates;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>Tests the repair of the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
+public sealed class IndexRepairTests : HttpMessageHandler
+{
+    private const string Saved = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
+    private const string Removed = "index.max_result_window";
+
+    private readonly RepairStore _store = new(InMemorySsm.Make().Client, "/prod", "uuid");
+    private readonly List<string> _changes = [], _warnings = [];
+    private readonly List<object> _snapshots = [new { snapshot = "nightly", state = "SUCCESS" }];
+
+    /// <summary>The documents that shard 1 has in the snapshot. Shard 0 is empty.</summary>
+    private readonly Dictionary<string, string> _saved = new() { ["1"] = Vector, ["2"] = "{}" };
+
+    /// <summary>The documents of shard 1 in every index other than the copy that was restored from the snapshot.</summary>
+    private readonly Dictionary<string, string> _filled = [];
+
+    /// <summary>Keywords that describe the fake cluster's state, such as <c>closed</c> or <c>blocked</c>.</summary>
+    private HashSet<string> _facts = [];
+
+    /// <summary>The body of the last restore request.</summary>
+    private JsonNode? _order;
+
+    [Theory]
+    [InlineData("", "closed blocked", "open, allow")]
+    [InlineData("closed", "blocked", "close, allow")]
+    [InlineData("closed blocked", "closed blocked", "")]
+    [InlineData("", "", "")]
+    [InlineData("", "made-anew closed blocked", "")]
+    [InlineData("", "deleted", "")]
+    public async Task Revert_OfAnIndexThatIsStillTheSame_MakesItAsOpenAndWritableAsItWas(string was, string now, string changes)
+    {
+        await _store.SaveAsync(Begun(was), default);
+
+        await Mend(now).CleanUpAsync(keepsRefill: false, default);
+
+        Assert.Equal(changes, string.Join(", ", _changes));
+        Assert.Empty(_store.Record.Open);
+    }
+
+    [Theory]
+    [InlineData(false, true, "")]
+    [InlineData(true, true, "delete copy, delete snapshot")]
+    [InlineData(true, false, "delete copy, delete snapshot")]
+    public async Task Revert_OfAReleasesRefill_KeepsWhatALaterRunNeeds(bool isTouched, bool keepsRefill, string changes)
+    {
+        var refill = isTouched ? Begun("") : new("books", "nightly", [1]);
+        await _store.SaveAsync(refill with { Emptied = [1] }, default);
+        _snapshots.Add(new { snapshot = new Scratch(Site(), "books").ProvedSnapshot, state = "SUCCESS" });
+
+        await Mend("copy").CleanUpAsync(keepsRefill, default);
+
+        Assert.Equal(changes, string.Join(", ", _changes));
+        Assert.Equal(keepsRefill, _store.Record.Of("books") is { Emptied: [1], Before: null });
+    }
+
+    [Theory]
+    [InlineData("", "lost blocked", "block, allow")]
+    [InlineData("blocked", "lost blocked", "block")]
+    [InlineData("blocked", "lost made-anew", "block, allow")]
+    [InlineData("closed", "lost closed", "block, open, close, allow")]
+    [InlineData("closed", "all-lost closed", "block, allow")]
+    public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string was, string now, string changes)
+    {
+        await _store.SaveAsync(Begun(was), default);
+        var mend = Mend(now);
+
+        await mend.PrepareAsync(Damaged(), default);
+        await mend.CleanUpAsync(keepsRefill: true, default);
+
+        Assert.Equal(changes, string.Join(", ", _changes.Where(change => change != "delete snapshot")));
+        Assert.Empty(_store.Record.Open);
+    }
+
+    [Theory]
+    [InlineData("lost slot-away", "its data may be on a slot that is not in the cluster: b")]
+    [InlineData("lost outdated", "shard copies of books have changed since the repair was planned")]
+    [InlineData("volume-back", "shard copies of books have changed since the repair was planned")]
+    [InlineData("lost snapshot-failed", "does not contain the shards that the repair expected")]
+    [InlineData("lost snapshot-short", "does not contain the shards that the repair expected")]
+    [InlineData("lost snapshot-unlisted", "-survivors was requested, but is not listed")]
+    [InlineData("lost bulk-refused", "the current index refuses documents")]
+    [InlineData("lost rounds vectors", "differed after copying")]
+    [InlineData("lost rounds 9.2", "differed after copying")]
+    public async Task Copy_AfterAMishap_IsNotTakenAsTheReplacement(string facts, string why)
+    {
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Mend(facts).PrepareAsync(Damaged(), default));
+
+        Assert.Contains(why, refused.Message);
+        Assert.Null(_store.Record.Of("books")!.Replacement);
+    }
+
+    [Theory]
+    [InlineData("lost outdated")]
+    [InlineData("lost rounds vectors 9.2")]
+    public async Task Copy_BesideWhatWasExpected_IsTakenAsTheReplacement(string facts)
+    {
+        await Mend(facts).PrepareAsync(Damaged() with { OutdatedOn = ["a"] }, default);
+
+        Assert.NotNull(_store.Record.Of("books")!.Replacement);
+    }
+
+    [Fact]
+    public async Task Refill_OnABusyNode_IsNotCalledImpossible() =>
+        await Assert.ThrowsAsync<ElasticsearchException>(() => Mend("lost bulk-busy").PrepareAsync(Damaged(), default));
+
+    [Fact]
+    public async Task Refill_OfAShardThatClientsHaveWrittenTo_KeepsTheirDocuments()
+    {
+        const string newer = """{"by":"a client"}""";
+        _filled["1"] = newer;
+
+        await Mend("").PrepareAsync(Damaged() with { Missing = [], Emptied = [1] }, default);
+
+        Assert.Equal([newer, "{}"], _filled.Values);
+    }
+
+    [Fact]
+    public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
+    {
+        var mend = Mend("all-lost");
+        var noted = SnapshotChecksums.Text(await IndexDigest.ReadAsync(Site().Client, Saved, default));
+        var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = noted } };
+        var index = Damaged() with { Snapshot = RestorePlanTests.Taken with { Metadata = notes } };
+        await mend.PrepareAsync(index, default);
+
+        _saved["2"] = Vector;
+        var refused = await Assert.ThrowsAsync<StageException>(() => mend.PrepareAsync(index, default));
+
+        Assert.Contains("does not match the checksum", refused.Message);
+    }
+
+    [Theory]
+    [InlineData("blocked copy", "allow, delete copy", null)]
+    [InlineData("blocked copy closed", "close, replace, allow, delete copy", null)]
+    [InlineData("blocked copy lost", "close, replace, allow, delete copy", null)]
+    [InlineData("blocked closed", "close, replace, allow", "may get old settings from snapshot proved")]
+    [InlineData("blocked", "allow", "is gone or has lost shards")]
+    [InlineData("blocked copy copy-lost", "allow, delete copy", "is gone or has lost shards")]
+    [InlineData("copy closed", "open, delete copy", "its write block was lifted")]
+    [InlineData("copy proved", "delete copy", null)]
+    [InlineData("blocked copy closed proved", "open, allow, delete copy", null)]
+    public async Task Index_ThatAnEarlierRunReplaced_IsRestoredAgainOnlyIfNobodyCouldWrite(string facts, string changes, string? warning)
+    {
+        foreach (var (id, source) in _saved) _filled[id] = source;
+
+        await ContinueAsync(facts);
+
+        Assert.Equal(changes, string.Join(", ", _changes));
+        Assert.Contains(warning ?? "no warning", _warnings.FirstOrDefault() ?? "no warning");
+        Assert.Empty(_store.Record.Open);
+    }
+
+    [Fact]
+    public async Task Index_ThatDiffersFromItsProvedCopy_KeepsTheCopyAndRefusesWrites()
+    {
+        _filled["1"] = _filled["2"] = Vector;
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => ContinueAsync("blocked copy"));
+
+        Assert.Contains("differs from its verified copy", refused.Message);
+        Assert.Empty(_changes);
+    }
+
+    [Fact]
+    public async Task Setting_ThatWasRemovedSinceTheSnapshot_DoesNotComeBack()
+    {
+        _saved.Clear();
+
+        await ContinueAsync("blocked copy closed");
+
+        Assert.Contains(Removed, _order!["ignore_index_settings"]!.AsArray().GetValues<string>());
+    }
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var path = request.RequestUri!.AbsolutePath.Split('/')[1..];
+        if (path is ["books", ..] && Has("deleted")) return new(HttpStatusCode.NotFound);
+
+        var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+        if (path is [.., "_restore"]) _order = JsonNode.Parse(body);
+
+        var isOfShard0 = request.RequestUri.Query.EndsWith("%3A0", StringComparison.Ordinal);
+        var documents = isOfShard0 ? [] : path[0] == Saved ? _saved : _filled;
+        var answer = (request.Method.Method, path) switch
+        {
+            ("GET", ["_resolve", ..]) => new { indices = Names().Select(name => new { name }) },
+            ("GET", ["_cat", "shards", var index]) when !request.RequestUri!.Query.Contains("refresh") =>
+                Names().Intersect([index]).SelectMany(name => new[] { Primary(name, 0), Primary(name, 1) }),
+            ("GET", ["_cat", ..]) => Array.Empty<object>(),
+            ("GET", ["_snapshot", _, var names]) => new { snapshots = _snapshots.Where(each => IsAmong(each, names)) },
+            ("GET", [not ['_', ..] and var index]) => new Dictionary<string, object> { [index] = Definition(index) },
+            (_, [.., "explain"]) => Explanation(),
+            (_, [_, "_count"]) => new { count = documents.Count },
+            (_, [_, "_search"]) when body.Contains("\"_source\":false") => new { hits = new { hits = documents.Select(Version) } },
+            (_, [_, "_search"]) => new { hits = new { hits = documents.Select(Hit) } },
+            (_, [_, "_bulk"]) => Store(body.Split('\n', StringSplitOptions.RemoveEmptyEntries)),
+            ("PUT", ["_snapshot", _, var name]) => Take(name),
+            ("POST", ["_snapshot", _, "proved", _]) => Change("replace", ends: ["closed", "lost"]),
+            ("POST", ["books", "_close"]) => Change("close", begins: "closed"),
+            ("POST", ["books", "_open"]) => Change("open", ends: "closed"),
+            ("PUT", ["books", _]) => body.Contains("true") ? Change("block", begins: "blocked") : Change("allow", ends: "blocked"),
+            ("DELETE", _) => Change(path[0] == "_snapshot" ? "delete snapshot" : "delete copy"),
+            _ => new { nodes = new { a = new { name = "a" } } },
+        };
+        return new() { Content = new StringContent(JsonSerializer.Serialize(answer)) };
+    }
+
+    private static OpenRepair Begun(string was) =>
+        new("books", "nightly", [1]) { Before = new("first", null, was.Contains("closed"), was.Contains("blocked")) };
+
+    private static bool IsAmong(object snapshot, string names) =>
+        Uri.UnescapeDataString(names).Split(',').Contains($"{JsonSerializer.SerializeToNode(snapshot)!["snapshot"]}");
+
+    /// <summary>Derives a document's version from its content, so that a changed document has a different version.</summary>
+    private static object Version(KeyValuePair<string, string> document) =>
+        new { _id = document.Key, _version = document.Value.Sum(letter => letter) };
+
+    private static object Hit(KeyValuePair<string, string> document) =>
+        new { _id = document.Key, _source = JsonNode.Parse(document.Value) };
+
+    private bool Has(string fact) => _facts.Contains(fact);
+
+    private IEnumerable<string> Names()
+    {
+        if (!Has("deleted")) yield return "books";
+        if (Has("copy")) yield return Saved;
+    }
+
+    private object Primary(string index, int shard)
+    {
+        var isLost = Has("all-lost") || (shard == 1 && Has(index == Saved ? "copy-lost" : "lost"));
+        return new { index, shard, prirep = "p", state = isLost ? "UNASSIGNED" : "STARTED" };
+    }
+
+    private object Definition(string index) => new
+    {
+        mappings = new { properties = new { v = new { type = Has("vectors") ? "dense_vector" : "float" } } },
+        settings = new Dictionary<string, object>
+        {
+            [index == Saved ? Removed : "index.priority"] = "9",
+            ["index.uuid"] = Has("made-anew") ? "second" : "first",
+            ["index.verified_before_close"] = Has("closed"),
+            ["index.blocks.write"] = Has("blocked"),
+        },
+    };
+
+    private object Explanation() => new
+    {
+        can_allocate = "no_valid_shard_copy",
+        node_allocation_decisions = new[] { new { node_name = "a", store = new { allocation_id = Has("outdated") ? "x" : null } } },
+    };
+
+    private object Store(string[] lines)
+    {
+        foreach (var pair in lines.Chunk(2))
+            _filled[$"{JsonNode.Parse(pair[0])!["index"]!["_id"]}"] = Has("rounds") ? pair[1].Replace("9411", "94110006") : pair[1];
+
+        var status = Has("bulk-refused") ? 400 : Has("bulk-busy") ? 429 : 201;
+        return new { items = new[] { new { index = new { status } } } };
+    }
+
+    private object Take(string snapshot)
+    {
+        var lacksAShard = Has("snapshot-short") || (Has("lost") && snapshot.EndsWith("survivors", StringComparison.Ordinal));
+        var state = Has("snapshot-failed") ? "FAILED" : lacksAShard ? "PARTIAL" : "SUCCESS";
+        if (!Has("snapshot-unlisted")) _snapshots.Add(new { snapshot, state, shards = new { total = 2, failed = lacksAShard ? 1 : 0 } });
+        return new();
+    }
+
+    private object Change(string what, string begins = "", params string[] ends)
+    {
+        _changes.Add(what);
+        _facts.Add(begins);
+        _facts.ExceptWith(ends);
+        return new();
+    }
+
+    private DamagedIndex Damaged() => new("books", 2, Has("all-lost") ? [0, 1] : [1], RestorePlanTests.Taken);
+
+    private RepairSite Site()
+    {
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var seen = RestorePlanTests.Site("books", Has("9.2") ? "9.2.0" : "8.17.2");
+        return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new IndexRestoreTests.HurriedClock());
+    }
+
+    private IndexRepair Mend(string facts)
+    {
+        _facts = [.. facts.Split(' ')];
+        return new(Site(), _store, "books", _warnings.Add);
+    }
+
+    private async Task ContinueAsync(string facts)
+    {
+        var mend = Mend(facts);
+        await _store.SaveAsync(Begun("") with { Replacement = new("proved", Saved, Saved), IsProved = Has("proved") }, default);
+        await mend.ResumeAsync(default);
+        await mend.FinishAsync(default);
+    }
+}

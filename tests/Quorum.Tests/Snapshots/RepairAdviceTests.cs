@@ -1,0 +1,45 @@
+using Quorum.Restore;
+using Quorum.Rollout;
+using Quorum.Running.Unfinished;
+using Quorum.Status;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>Tests how an unfinished restore affects the next restore, and the advice for a lost shard of <c>books</c>.</summary>
+public sealed class RepairAdviceTests
+{
+    [Theory]
+    [InlineData("books+films", null, "unfinished")]
+    [InlineData("films", null, "shards-lost")]
+    [InlineData("books", "old-", "shards-lost")]
+    public void UnfinishedRestore_BesideALostShard_ComesFirstOnlyIfItRepairsIt(
+        string indices, string? prefix, string first)
+    {
+        var seen = new Symptoms("prod", "parameters.json", [new("a", SlotState.In)])
+        {
+            Uuid = "uuid",
+            Health = HealthStatus.Red,
+            Unassigned = [new("books", ["books[0]"], IsLost: true, "")],
+        };
+
+        Assert.Equal(first, ProblemList.Of(seen, [Unfinished(indices, prefix)])[0].Name);
+    }
+
+    [Theory]
+    [InlineData("books", null, true)]
+    [InlineData("books+films", null, false)]
+    [InlineData("books", "old-", false)]
+    public void Restore_FromAnotherSnapshot_DropsOnlyWhatItCovers(string indices, string? prefix, bool drops)
+    {
+        var command = new RestoreDataCommand("nightly", "books", null, null, null);
+
+        Assert.Equal(
+            drops ? WorkHandling.Drops : WorkHandling.Leaves, UnfinishedWorkRules.HandlingOf(command.Finish, Unfinished(indices, prefix)));
+    }
+
+    private static WorkRecord Unfinished(string indices, string? prefix)
+    {
+        var finish = new RestoreDataCommand(null, indices, null, prefix, null).Finish;
+        return new(finish.Target, "ann", DateTimeOffset.UnixEpoch) { Options = WorkOption.Of(finish) };
+    }
+}

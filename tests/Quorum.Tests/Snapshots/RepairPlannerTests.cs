@@ -1,0 +1,314 @@
+using System.Text.Json;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Repair;
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Tests.Snapshots;
+
+/// <summary>Tests the repair plan for the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
+public sealed class RepairPlannerTests : HttpMessageHandler
+{
+    private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";
+    private const string Outdated = """
+        {"can_allocate":"no_valid_shard_copy",
+         "node_allocation_decisions":[{"node_name":"b","store":{"allocation_id":"x"}}]}
+        """;
+
+    private static readonly SnapshotContent Old = Taken("nightly-1", at: 10);
+    private static readonly SnapshotContent New = Taken("nightly-2", at: 20);
+
+    private SnapshotContent[] _snapshots = [Old, New];
+    private RepairRecord _record = new("uuid", []);
+    private RestoreSite _seen = RestorePlanTests.Site("books", created: 5);
+    private int[] _missing = [1];
+    private string _explanation = Gone;
+    private string _mappings = "{}";
+    private string _settings = "{}";
+    private string _slot = "a";
+    private bool _byCommands;
+
+    [Fact]
+    public async Task Snapshot_AmongPartialAndScratchOnes_IsTheNewestWithAllShards()
+    {
+        var partial = Taken("nightly-3", at: 30) with { State = "PARTIAL", Failures = [new("books")] };
+        var other = Taken("hourly", at: 40) with { Indices = ["films"] };
+        _snapshots = [Old, New, partial, other, Taken("quorum-refill-1-proved", at: 50)];
+
+        Assert.Equal("nightly-2", (await PlanAsync()).Snapshots);
+        Assert.Equal("nightly-1", (await PlanAsync("nightly-1")).Snapshots);
+    }
+
+    [Theory]
+    [InlineData("FAILED")]
+    [InlineData("IN_PROGRESS")]
+    public async Task Snapshot_ByItsBeginning_IsTheNewestThatSucceeded(string state)
+    {
+        _snapshots = [Old, New, Taken("nightly-3", at: 30) with { State = state }, Taken("hourly-1", at: 40)];
+
+        Assert.Equal("nightly-2", (await PlanAsync("nightly")).Snapshots);
+    }
+
+    [Fact]
+    public async Task Index_YoungerThanEverySnapshot_IsLeftWithTheCommandThatGivesItUp()
+    {
+        _seen = RestorePlanTests.Site("books", created: 21);
+
+        var left = await LeftAsync("no snapshot has all shards of the current index books");
+
+        Assert.Contains("allocate_empty_primary", left.Problem.Remedy[0]);
+    }
+
+    [Fact]
+    public async Task Shard_ThatMayComeBack_IsNotGivenUp()
+    {
+        _slot = "away";
+        await LeftAsync("its data may be on a slot that is not in the cluster: away");
+
+        _slot = "a";
+        _explanation = """{"can_allocate":"no","allocate_explanation":"a filter forbids it"}""";
+        await LeftAsync("a filter forbids it");
+    }
+
+    [Fact]
+    public async Task OutdatedCopy_UnlessASnapshotIsNamed_IsOfferedFirst()
+    {
+        _explanation = Outdated;
+
+        var left = await LeftAsync("books[1] has only an outdated copy, on b");
+        var chosen = await PlanAsync("nightly-2");
+
+        Assert.Contains("allocate_stale_primary", left.Problem.Remedy[0]);
+        Assert.EndsWith("--restore-snapshot nightly-2", left.Problem.Remedy[1]);
+        Assert.Contains("  deletes the outdated copy on b", chosen.Lines());
+        await LeftAsync("only an outdated copy", named: "mistyped");
+    }
+
+    [Theory]
+    [InlineData("""{"_source":{"enabled":false}}""", "{}", "its _source is disabled")]
+    [InlineData("""{"_source":{"excludes":["v"]}}""", "{}", "leaves fields out")]
+    [InlineData("""{"_source":{"includes":["a"]}}""", "{}", "leaves fields out")]
+    [InlineData("""{"_source":{"mode":"synthetic"}}""", "{}", "as it was written")]
+    [InlineData("{}", """{"index.mapping.source.mode":"SYNTHETIC"}""", "as it was written")]
+    [InlineData("{}", """{"index.mode":"time_series"}""", "its index.mode is time_series")]
+    [InlineData("{}", """{"index.mode":"logsdb"}""", "its index.mode is logsdb")]
+    [InlineData("""{"properties":{"type":{"properties":{"b":{"type":"semantic_text"}}}}}""", "{}", "semantic_text")]
+    public async Task Index_ThatCannotBeCopiedFaithfully_IsRepairedOnlyWhenNoShardSurvives(
+        string mappings, string settings, string why)
+    {
+        _mappings = mappings;
+        _settings = settings;
+        var left = await LeftAsync(why);
+        Assert.Matches("--restore-prefix restored-, then .*allocate_empty_primary", left.Problem.Remedy[0]);
+
+        _missing = [0, 1];
+        Assert.Equal("books[0,1]", $"{await PlanAsync()}");
+    }
+
+    [Fact]
+    public async Task LookupIndex_WithOrdinaryFields_IsRepaired()
+    {
+        _mappings = """{"properties":{"title":{"type":"keyword"}}}""";
+        _settings = """{"index.mode":"lookup"}""";
+
+        Assert.Single((await PlanAsync()).Damaged);
+    }
+
+    [Fact]
+    public async Task Index_ThatIsReadOnly_IsLeftUntilItsBlockIsLifted()
+    {
+        var settings = new Dictionary<string, string>(_seen.Indices["books"].All) { ["index.blocks.read_only"] = "true" };
+        _seen = _seen with { Indices = new Dictionary<string, IndexSettings> { ["books"] = new("books", settings) } };
+
+        await LeftAsync("has the setting index.blocks.read_only");
+    }
+
+    [Fact]
+    public async Task Refill_WithoutATunnel_IsRefusedUnlessNoShardSurvives()
+    {
+        _byCommands = true;
+        await LeftAsync("RunCommand would keep them");
+
+        _missing = [0, 1];
+        Assert.Single((await PlanAsync()).Damaged);
+    }
+
+    [Fact]
+    public async Task Copies_WithoutRoom_AreRefused()
+    {
+        _seen = RestorePlanTests.Site("books", room: 0, created: 5);
+        await LeftAsync("not enough disk space for the temporary copies");
+
+        // The disk space of a temporary copy that an interrupted run left behind counts as available.
+        _seen = RestorePlanTests.Site("books quorum-refill-books", room: 0, created: 5);
+        Assert.Single((await PlanAsync()).Damaged);
+    }
+
+    [Fact]
+    public async Task RefillOfARelease_ThoughANewerSnapshotHasTheHalfFilledShard_KeepsItsSnapshot()
+    {
+        _missing = [];
+        _record = _record.With(new("books", Old.Snapshot, [1]) { Emptied = [1] });
+
+        var plan = await PlanAsync();
+
+        Assert.Equal("books[1] nightly-1", $"{plan} {plan.Snapshots}");
+    }
+
+    [Fact]
+    public async Task RefillOfARelease_WhoseSnapshotIsGone_KeepsItsCopyAndIsGivenUpOnlyForThat()
+    {
+        _missing = [];
+        _record = _record.With(new("books", "deleted", [1]) { Emptied = [1] });
+
+        Assert.True((await LeftAsync("its snapshot deleted is gone")).KeepsCopy);
+        Assert.False((await LeftAsync("no snapshot named mistyped", named: "mistyped")).IsPermanent);
+    }
+
+    [Theory]
+    [InlineData(true, "films")]
+    [InlineData(false, "books films")]
+    public async Task Record_OfAnIndexThatIsCompleteAgainOrDeleted_IsClosedAndNothingIsReplaced(bool lacksAShard, string ended)
+    {
+        _missing = lacksAShard ? [1] : [];
+        _record = _record.With(new("books", Old.Snapshot, [1])).With(new("films", Old.Snapshot, [1]) { Emptied = [1] });
+
+        var plan = await PlanAsync();
+
+        Assert.Equal(ended, string.Join(' ', plan.Abandoned.Select(mend => mend.Index)));
+        Assert.Equal(lacksAShard, plan.HasRepairs);
+    }
+
+    [Theory]
+    [InlineData("""{"index.blocks.write":"true"}""", false, "again")]
+    [InlineData("""{"index.blocks.write":"true","index.history.uuid":"new"}""", false, "finished")]
+    [InlineData("""{"index.history.uuid":"new"}""", false, "again")]
+    [InlineData("""{"index.blocks.write":"true","index.history.uuid":"new"}""", true, "again")]
+    public async Task Record_OfAnIndexThatLacksAShard_IsContinuedOnlyWhileTheCopyIsTheTruth(
+        string settings, bool isProved, string expected)
+    {
+        _settings = settings;
+        _seen = _seen with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        _record = _record.With(new("books", Old.Snapshot, [1])
+        {
+            Before = new(null, null, false, false),
+            Replacement = new("proved", "copy", "copy"),
+            IsProved = isProved,
+        });
+
+        var plan = await PlanAsync();
+
+        Assert.Equal(expected == "again" ? New.Snapshot : Old.Snapshot, plan.Snapshots);
+        Assert.Equal(expected == "again", plan.Replaced.Count == 0);
+    }
+
+    [Fact]
+    public async Task Record_OfAnIndexThatIsStillBeingRestored_IsContinuedThoughItsBlockWasLifted()
+    {
+        _settings = """{"index.history.uuid":"new"}""";
+        _record = _record.With(new("books", Old.Snapshot, [1]) { Replacement = new("proved", "copy", "copy") });
+
+        Assert.Single((await PlanAsync()).Replaced);
+    }
+
+    [Theory]
+    [InlineData("books+films", "books", "films")]
+    [InlineData("logs", ".ds-logs-2027.01.31-000001", null)]
+    [InlineData("b*", "books", "bikes")]
+    [InlineData("films", "", "films")]
+    public void Request_ForLostAndMissingIndices_IsSplit(string indices, string mended, string? rest)
+    {
+        string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
+        var site = _seen with { Lost = lost.ToDictionary(name => name, _ => _missing) };
+        SnapshotContent[] snapshots = [New with { Indices = ["books", "bikes", "films"] }];
+
+        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: indices), site, _record, snapshots);
+
+        Assert.Equal(mended, string.Join('+', asked.ToRepair));
+        Assert.Equal(rest, asked.Rest is null ? null : string.Join('+', asked.Rest.Indices));
+    }
+
+    [Fact]
+    public void Request_OfWhichOneIndexIsRepairedAlready_ContinuesWithTheOthers()
+    {
+        var lost = new Dictionary<string, int[]> { ["books"] = [1] };
+        var site = RestorePlanTests.Site("books films", created: 5) with { Lost = lost };
+
+        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: "films+books"), site, _record, _snapshots);
+
+        Assert.Equal(["books"], asked.ToRepair);
+        Assert.Equal(["films"], asked.Intact);
+        Assert.Null(asked.Rest);
+    }
+
+    [Fact]
+    public void Request_WithAnOpenRecord_WaitsForWhatThatRestores()
+    {
+        var site = RestorePlanTests.Site("books films", created: 5);
+        var open = new RestoreRecord("key", New.Snapshot, [], null) { Indices = ["films"] };
+
+        var asked = RequestedIndices.Split(RestoreRequest.Read(indices: "*"), site, _record, _snapshots, open, true);
+
+        Assert.Equal(["films"], asked.Rest!.Indices);
+    }
+
+    [Fact]
+    public void Pattern_BesideALostIndex_MeansWhatTheNamedSnapshotHas()
+    {
+        var site = _seen with { Lost = new Dictionary<string, int[]> { ["books"] = [1] } };
+        SnapshotContent[] snapshots = [Old with { Indices = ["books", "films"] }, New];
+
+        var asked = RequestedIndices.Split(RestoreRequest.Read(Old.Snapshot, "*"), site, _record, snapshots);
+
+        Assert.Equal(["films"], asked.Rest!.Indices);
+    }
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        var path = request.RequestUri!.AbsolutePath;
+        var answer = path switch
+        {
+            "/_cat/shards/books" => JsonSerializer.Serialize(Enumerable.Range(0, 2).Select(Primary)),
+            "/_cluster/allocation/explain" => _explanation,
+            "/books" => $$"""{"books":{"mappings":{{_mappings}},"settings":{{_settings}} } }""",
+            _ when path.StartsWith("/_snapshot") => Detailed(path.Split('/')[^1]),
+            _ => """{"nodes":{"a":{"name":"a"}}}""",
+        };
+        Assert.True(request.Method == HttpMethod.Get || path.EndsWith("/explain"), $"a plan sent a write to {path}");
+        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(answer) });
+    }
+
+    private static SnapshotContent Taken(string name, long at) => new(name, "SUCCESS", ["books"])
+    {
+        StartTimeInMillis = at,
+        EndTimeInMillis = at,
+        IndexDetails = new() { ["books"] = new(2, 1000) },
+    };
+
+    private object Primary(int shard) =>
+        new { index = "books", shard, prirep = "p", state = _missing.Contains(shard) ? "UNASSIGNED" : "STARTED" };
+
+    private string Detailed(string name) => JsonSerializer.Serialize(
+        new { snapshots = _snapshots.Where(each => each.Snapshot == name) }, ElasticsearchClient.Format);
+
+    private async Task<SkippedIndex> LeftAsync(string why, string? named = null)
+    {
+        var plan = await PlanAsync(named);
+        Assert.Empty(plan.Damaged);
+        Assert.Equal(_record.Open, plan.Abandoned);
+
+        var left = Assert.Single(plan.Left);
+        Assert.Contains(why, left.Problem.What);
+        return left;
+    }
+
+    private Task<RepairPlan> PlanAsync(string? named = null)
+    {
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var site = new RepairSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
+        var indices = _record.Open.Select(mend => mend.Index).Prepend("books").Distinct();
+        return new RepairPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
+    }
+}

@@ -1,0 +1,197 @@
+using System.Text.RegularExpressions;
+using Quorum.Certificates;
+using Quorum.Cluster.Expiry;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.Secrets;
+using Quorum.Stories.BadDays;
+using Quorum.Stories.Interruptions;
+using Quorum.Stories.Interruptions.Ends;
+using Quorum.Testing.Machine;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Certificates;
+
+/// <summary>When the certificates expire, relative to a selected write call of a run.</summary>
+internal enum Expiry
+{
+    /// <summary>The nodes' original certificates expire at the selected write, and the run continues.</summary>
+    During,
+
+    /// <summary>The run dies at the selected write, and nobody notices until the nodes' original certificates have expired.</summary>
+    Afterwards,
+
+    /// <summary>The run dies at the selected write, and nobody notices until every certificate and every CA has expired.</summary>
+    YearsLater,
+}
+
+/// <summary>Lets the certificates expire during or after a command, and then follows the printed advice.</summary>
+internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset ends)
+{
+    private const string RestartThem = "restart (the|any) applications";
+
+    /// <summary>The certificates' remaining validity at the start. Every command takes less virtual time than this.</summary>
+    private static readonly TimeSpan Left = TimeSpan.FromHours(1);
+
+    private static readonly TimeSpan Years = CertificateAuthority.CaValidity + TimeSpan.FromDays(30);
+
+    /// <summary>The time of each write call, measured from the start of the command.</summary>
+    private readonly List<TimeSpan> _times = [];
+
+    /// <summary>The latest expiry time of any certificate that each slot has served.</summary>
+    private readonly Dictionary<string, DateTimeOffset> _newest = [];
+
+    private string? _wentBack;
+
+    /// <summary>The CAs that the simulated application trusts. It reloads them only when Quorum advises a restart.</summary>
+    private string _application = "";
+
+    public List<(Point Point, Expiry Expiry)> Histories { get; private set; } = [];
+
+    private SecretNames Names => new(lab.Settings.ParameterPath, Lab.ClusterName);
+
+    private string Published => Origin.ParametersOf(lab)[Names.TrustedCas];
+
+    private TlsState State => TlsState.Parse(Origin.ParametersOf(lab)[Names.TlsState]);
+
+    /// <summary>Runs the command once with valid certificates, to record its write calls.</summary>
+    public static async Task<ExpiryCase> BeginAsync(Lab lab, ExpirySituation situation, bool hasCaKey)
+    {
+        await situation.SetUp(lab);
+        if (!hasCaKey) await ClusterCertificates.DeleteCaKeyAsync(lab);
+
+        var ends = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
+        var first = ends.Https?.Ends ?? ends.NodesEnd;
+        await lab.PassAsync(first - Left - lab.Clock.Now);
+        await situation.InTheLastHour(lab);
+
+        var trial = new ExpiryCase(lab, situation, await lab.SaveAsync(), first);
+        await trial.CountAsync();
+        return trial;
+    }
+
+    /// <exception cref="PromiseBrokenException">The property is violated.</exception>
+    public async Task CheckAsync(Point point, Expiry expiry)
+    {
+        await lab.RestoreAsync(start);
+        _newest.Clear();
+        _wentBack = null;
+        _application = Published;
+
+        if (expiry == Expiry.During) await RunAcrossTheExpiryAsync(point);
+        else await DieAndWaitAsync(point, expiry == Expiry.YearsLater ? Years : 2 * Left);
+
+        var caOfTheRotation = State.Step is null ? null : ClusterCertificates.CaNames(Published)[^1];
+        await RequireTheServedDateAsync();
+        await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(FollowAsync);
+
+        Require(_wentBack is null, $"{_wentBack} went back to an expired certificate");
+        Require(State.Step is null, "the rotation has not ended");
+        var isKept = caOfTheRotation is null || ClusterCertificates.CaNames(Published).Contains(caOfTheRotation);
+        Require(isKept, "the CA that the rotation had published is gone");
+        Require(Lab.IsGreenAndComplete(await lab.StatusAsync()), "the cluster is not green with all its slots");
+        await RequireTheServedDateAsync();
+        await RequireTheApplicationConnectsAsync();
+    }
+
+    private static bool Matters(Write write) =>
+        write.Name.StartsWith("UpdateService", StringComparison.Ordinal)
+        || write.Name.Contains("/quorum-ca/", StringComparison.Ordinal)
+        || write.Name.Split('/') is [.., "ca-certificate"] or [.., "tls", "state"] or [.., "es-b1", "certificate" or "key"];
+
+    private async Task CountAsync()
+    {
+        await lab.RestoreAsync(start);
+        var begun = lab.Clock.Now;
+        var runner = new Runner { BeforeEachWrite = () => _times.Add(lab.Clock.Now - begun) };
+        await runner.RunAsync(async () =>
+        {
+            // Without the CA's key, no certificate can be renewed, so the command's final smoke test is expected to fail.
+            var run = await lab.RunAsync(situation.Command);
+            Require(run.Succeeded || run.Output.Contains(" failed: tls-expiry", StringComparison.Ordinal), run.Output);
+        });
+
+        var points = runner.Writes.Index()
+            .Where(each => Matters(each.Item))
+            .Select((each, number) => new Point(number + 1, each.Index, each.Item, IsWritten: true));
+        Histories = [.. from point in points from expiry in Enum.GetValues<Expiry>() select (point, expiry)];
+    }
+
+    private async Task RunAcrossTheExpiryAsync(Point point)
+    {
+        var before = ends - _times[point.Place] - lab.Clock.Now;
+        if (before > TimeSpan.FromMinutes(1)) await lab.PassAsync(before - TimeSpan.FromMinutes(1));
+        if (ends - _times[point.Place] - lab.Clock.Now is { Ticks: > 0 } rest) await lab.Clock.Delay(rest, lab.Cancellation);
+
+        await new Runner { BeforeEachWrite = WatchNodes }.RunAsync(() => RunAsync(situation.Command));
+        await lab.PassAsync(Left);
+    }
+
+    private async Task DieAndWaitAsync(Point point, TimeSpan time)
+    {
+        var runner = new Runner(point.Place, isWritten: true) { BeforeEachWrite = WatchNodes };
+        await runner.RunAsync(() => lab.RunAsync(situation.Command));
+        await lab.PassAsync(time);
+    }
+
+    private Task FollowAsync()
+    {
+        var day = new BadDay(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
+        return new Follower(lab, day) { Run = RunAsync }.FollowAsync();
+    }
+
+    private async Task<LabRun> RunAsync(string command)
+    {
+        var run = await lab.RunAsync(command);
+        WatchNodes();
+        if (Regex.IsMatch(run.Output, RestartThem)) _application = Published;
+        return run;
+    }
+
+    private void WatchNodes()
+    {
+        foreach (var (slot, served) in Served())
+        {
+            var newest = _newest.GetValueOrDefault(slot);
+            if (served < newest && served <= lab.Clock.Now) _wentBack ??= slot;
+            if (served > newest) _newest[slot] = served;
+        }
+    }
+
+    /// <summary>Returns the expiry time of each running node's certificate, read directly from the simulator.</summary>
+    private IEnumerable<(string Slot, DateTimeOffset Ends)> Served()
+    {
+        var nodes = lab.World.Get<SimulatedNodes>();
+        return from slot in ClusterCertificates.Slots
+               let node = nodes.Node(slot)
+               where node?.Start.Transport is not null
+               select (slot, situation.HasHttps ? nodes.CertificateEnds(node)!.Value : node.Start.Transport!.Ends);
+    }
+
+    private async Task RequireTheServedDateAsync()
+    {
+        if (Served().ToList() is not { Count: 3 } served) return;
+
+        var first = served.Min(node => node.Ends);
+        var status = (await lab.RunAsync("Status")).Output;
+        // Ignore the "due:" lines, which use the same words for other things, such as the version's end of support.
+        var saysExpired = Regex.IsMatch(status, "(?m)^(?!due: ).* expired on ");
+        Require(saysExpired == first <= lab.Clock.Now, $"Status is wrong about a certificate that expires on {ExpiringItem.Day(first)}");
+
+        var lives = (await lab.OnClusterAsync(cluster => cluster.Certificates.ReadAsync(lab.Cancellation)))!;
+        var dated = new[] { lives.NodesEnd, lives.Https?.Ends }.Min()!.Value;
+        Require((dated - first).Duration() < TimeSpan.FromMinutes(5), $"Status has {dated:u}, and a node serves {first:u}");
+    }
+
+    private Task<bool> RequireTheApplicationConnectsAsync() => lab.OnClusterAsync(async cluster =>
+    {
+        var login = await cluster.LoginAsync(ClusterUse.Smoke, lab.Cancellation);
+        using var application = new HttpClient(cluster.Connections.Reach(login! with { CaPem = _application }));
+        foreach (var node in await cluster.NodesAsync(lab.Cancellation))
+        {
+            var refusal = await Record.ExceptionAsync(() => application.GetStringAsync(node, lab.Cancellation));
+            Require(refusal is null, $"an application that did as it was told is locked out: {refusal?.Message}");
+        }
+
+        return true;
+    });
+}

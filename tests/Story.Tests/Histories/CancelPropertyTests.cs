@@ -1,0 +1,77 @@
+using Quorum.Models.Kernel;
+using Quorum.Stories.Interruptions;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>A cancelled run stops, reports the cancellation, and lets the next run resume the work.</summary>
+public sealed class CancelPropertyTests
+{
+    private const int SampledHistories = 2, ShownFailures = 3;
+
+    public CancelPropertyTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
+
+    /// <summary>The situations whose command is used in a GitHub workflow.</summary>
+    public static TheoryData<string> OfTheWorkflows => [.. Names()];
+
+    [Theory]
+    [MemberData(nameof(OfTheWorkflows))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "30")]
+    public Task Run_CancelledAtEachPoint_StopsReportsAndLetsTheNextOneFinish(string situation) =>
+        RequireAsync(situation, histories => histories);
+
+    [Fact]
+    public Task Sample_OfThisSeed_StopsReportsAndLetsTheNextOneFinish()
+    {
+        var chance = new SeededRandom(SampleSeed.Value);
+        var situation = Names().MinBy(_ => chance.NextUInt64())!;
+        return RequireAsync(situation, all => all.OrderBy(_ => chance.NextUInt64()).Take(SampledHistories));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Property_WhenTheSignalStopsAtTheShell_Fails()
+    {
+        var situation = Situations.Named("deploy");
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        var trial = await CancelCase.BeginAsync(lab, situation);
+        trial.LosesTheSignal = true;
+
+        var firstStop = trial.Histories.Find(each => each.Point.Write.StopsANode).Point;
+        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.RunAsync(firstStop, Cancel.During));
+
+        Assert.StartsWith("a node was stopped after the cancel", broken.Message, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> Names()
+    {
+        var files = Directory.GetFiles(Path.Combine(ProcessRun.Repository, ".github", "workflows"));
+        var workflows = string.Concat(files.Select(File.ReadAllText));
+        return Situations.All
+            .Where(each => workflows.Contains($"build.sh {each.Command} --profile", StringComparison.Ordinal))
+            .Select(each => each.Name);
+    }
+
+    private static async Task RequireAsync(
+        string name, Func<IEnumerable<(Point Point, Cancel Cancel)>, IEnumerable<(Point Point, Cancel Cancel)>> choose)
+    {
+        var situation = Situations.Named(name);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        var trial = await CancelCase.BeginAsync(lab, situation);
+        var histories = choose(trial.Histories).ToList();
+        Assert.NotEmpty(histories);
+
+        var failures = new List<string>();
+        foreach (var (point, cancel) in histories)
+        {
+            var failure = await Record.ExceptionAsync(() => trial.RunAsync(point, cancel));
+            if (failure is null) continue;
+
+            var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";
+            failures.Add($"{cancel} at write {point.Number}, {point.Write.Name}: {failure.Message}{printed}\n");
+        }
+
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the law of cancels");
+        Assert.True(failures is [], $"{name}: {failures.Count} of {histories.Count} histories failed.\n{string.Concat(failures)}");
+    }
+}

@@ -1,0 +1,45 @@
+using Quorum.Models.Kernel;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>Runs <see cref="GraphCase"/> on generated git histories.</summary>
+public sealed class GraphPropertyTests
+{
+    private const int MovesInASample = 5, Moves = 12;
+
+    public static TheoryData<int> Graphs => [.. Enumerable.Range(1, 24)];
+
+    [Fact]
+    public Task Team_InAShortGraph_LosesNothingAndIsNotBlockedNeedlessly() => RunAsync(graph: 0, MovesInASample);
+
+    [Theory]
+    [MemberData(nameof(Graphs))]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "10")]
+    public Task Team_InEachGraph_LosesNothingAndIsNotBlockedNeedlessly(int graph) => RunAsync(graph, Moves);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "10")]
+    public async Task Property_WithoutTheRecord_Fails()
+    {
+        await using var lab = await Lab.OpenAsync(Crew.Start);
+        var trial = new GraphCase(lab, new SeededRandom(1));
+
+        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.RunAsync(Moves * 3, () => Forget(lab)));
+
+        Assert.Matches("it took away|runs again|does not show the rollback|has changed the nodes", broken.Message);
+
+        static void Forget(Lab lab) => new Crew(lab).Rewrite(_ => "{}");
+    }
+
+    private static async Task RunAsync(int graph, int moves)
+    {
+        await using var lab = await Lab.OpenAsync(Crew.Start);
+        var trial = new GraphCase(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {graph}"));
+        var failure = await Record.ExceptionAsync(() => trial.RunAsync(moves));
+
+        TestContext.Current.TestOutputHelper!.WriteLine(string.Join('\n', trial.Moves));
+        Assert.True(failure is null, $"After {string.Join("; ", trial.Moves)}:\n{failure}\n{lab.Printed}");
+    }
+}

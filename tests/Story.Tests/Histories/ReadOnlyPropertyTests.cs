@@ -1,0 +1,175 @@
+using System.Text.RegularExpressions;
+using Quorum.Clients.Git;
+using static Quorum.Testing.PromiseBrokenException;
+
+namespace Quorum.Stories.Histories;
+
+/// <summary>
+/// Property: read-only commands check the cluster against what was deployed. From an undeployed commit, they print the same as from the
+/// deployed commit, and also report how far main is ahead. Their advice deploys nothing new. Like every command, they first warn about each
+/// confirmation that is set in the checkout's files.
+/// </summary>
+public sealed partial class ReadOnlyPropertyTests
+{
+    private const string Property = "looks", Nightly = "Smoke --write-probe false";
+
+    private static readonly string[] ReadOnlyCommands = ["Smoke", Nightly, "Status", "RestoreDrill"];
+
+    /// <summary>
+    /// Excludes <c>WriteProbe</c>, which changes how the smoke test runs rather than what it expects. The tested commands cover both of its
+    /// values.
+    /// </summary>
+    private static IEnumerable<History> Histories => Team.Histories.Where(history => !history.Name.Contains("WriteProbe"));
+
+    internal enum Trouble
+    {
+        None,
+        StoppedSlot,
+        LeftoverSetting,
+        ChangedByHand,
+    }
+
+    [Fact]
+    public Task ReadOnlyCommands_InASampleOfHistories_ExpectWhatWasDeployed() => Team.RunAsync<Trouble>(Property, Histories, 1, RunAsync);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "100")]
+    public Task ReadOnlyCommands_InEachHistory_ExpectWhatWasDeployed() =>
+        Team.RunAsync<Trouble>(Property, Histories, int.MaxValue, RunAsync);
+
+    [Theory]
+    [InlineData("allow")]
+    [InlineData("""NodeGroups={"data":{},"cold":{"Roles":"data_cold","Count":1}}""")]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task ReadOnlyCommands_FromAProfileThatAPlanWarnsOf_ExpectWhatWasDeployed(string history)
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+
+        Assert.True(await RunAsync(lab, History.Named(history), Trouble.None));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Advice_WhileMainHasANewerVersion_RepairsAndDoesNotUpgrade()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        await CauseAsync(lab, Trouble.LeftoverSetting);
+        await CauseAsync(lab, Trouble.ChangedByHand);
+
+        var smoke = await lab.RunInJobAsync(Nightly);
+        var advice = PrintedAdvice.First(smoke.Output)!;
+        advice.Edit(lab);
+        foreach (var command in advice.Commands) await lab.RunAsync(command);
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("ingest pipeline tidy", smoke.Output, StringComparison.Ordinal);
+        Assert.All(Lab.Slots(await lab.StatusAsync()), slot => Assert.Equal("8.17.2", slot.Version));
+        await lab.GetAsync("/_ingest/pipeline/tidy");
+    }
+
+    [Fact]
+    public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        var commit = Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        Task<LabRun>? looking = null;
+        await lab.RunAsync(["Deploy"], new() { Printed = LookOnceASlotStops });
+        var smoke = await looking!;
+
+        Assert.Contains("all nodes run 8.17.3", smoke.Output, StringComparison.Ordinal);
+        Assert.Contains($"{Checkout.Short(commit)}; main is at that commit", smoke.Output, StringComparison.Ordinal);
+
+        void LookOnceASlotStops(string text)
+        {
+            if (text.Contains("waiting for es-a1 to be STOPPED", StringComparison.Ordinal)) looking ??= lab.MustAsync(Nightly);
+        }
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
+    {
+        await using var lab = await Lab.OpenAsync(Team.Start);
+        await CauseAsync(lab, Trouble.LeftoverSetting);
+
+        var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
+
+        Assert.False(smoke.Succeeded);
+        Assert.Contains("The smoke test has no result, because", smoke.Output, StringComparison.Ordinal);
+        Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
+    }
+
+    private static async Task<bool> RunAsync(Lab lab, History history, Trouble trouble)
+    {
+        var deployed = Team.Commit(lab, history.First);
+        if (!(await lab.RunAsync("Deploy")).Succeeded) return false;
+
+        await CauseAsync(lab, trouble);
+        Team.Commit(lab, history.Second);
+        var main = lab.Settings.Infra.GitHubBranch;
+        if (main != "main") lab.Git("branch", main);
+
+        var state = await lab.SaveAsync();
+        var fromDeployed = await RunReadOnlyAsync(lab, state, deployed);
+        var fromMain = await RunReadOnlyAsync(lab, state, "main");
+        foreach (var (expected, seen) in fromDeployed.Zip(fromMain))
+        {
+            var look = seen.Command;
+            var differences = Verdict(seen).Except(Verdict(expected)).Concat(Verdict(expected).Except(Verdict(seen))).ToList();
+            Require(seen.Succeeded == expected.Succeeded, $"{look} has another verdict from main");
+            Require(differences is [], $"{look} says something else from main: {string.Join(" | ", differences.Take(2))}");
+            Require(seen.Output.Contains($"{main} is 1 commit ahead", StringComparison.Ordinal), $"{look} does not say how far main is");
+            Require(Deploying.Matches(seen.Output).All(SwitchesFirst), $"{look} advises to deploy main");
+        }
+        return true;
+
+        bool SwitchesFirst(Match advice) => advice.Groups["commit"].Value == Checkout.Short(deployed);
+    }
+
+    /// <summary>
+    /// Runs the read-only commands from a commit. Restores the saved state first, so that each commit sees the same cluster and time.
+    /// </summary>
+    private static async Task<List<LabRun>> RunReadOnlyAsync(Lab lab, SavedState state, string commit)
+    {
+        await lab.RestoreAsync(state);
+        lab.SwitchTo(commit);
+
+        var runs = new List<LabRun>();
+        var ofConsent = string.Concat(lab.Settings.Consent.InFiles.Select(warning => $"Warning: {warning}\n"));
+        foreach (var look in ReadOnlyCommands)
+        {
+            var run = await lab.RunAsync(look);
+            Require(run.Output.StartsWith(ofConsent, StringComparison.Ordinal), $"{look} does not warn of the consent in a file");
+            runs.Add(run with { Output = run.Output[ofConsent.Length..] });
+        }
+        return runs;
+    }
+
+    private static Task CauseAsync(Lab lab, Trouble trouble) => trouble switch
+    {
+        Trouble.StoppedSlot => lab.StopAsync("es-b1"),
+        Trouble.LeftoverSetting =>
+            lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}"""),
+        Trouble.ChangedByHand => lab.SendAsync("DELETE", "/_ingest/pipeline/tidy"),
+        _ => Task.CompletedTask,
+    };
+
+    /// <summary>Returns the output of a read-only command, without commit ids and values that change over time.</summary>
+    private static IEnumerable<string> Verdict(LabRun look) =>
+        from line in look.Output.Split('\n')
+        where !line.Contains("deployed: ", StringComparison.Ordinal) && !Progress.IsMatch(line)
+        select Passing.Replace(line, "");
+
+    [GeneratedRegex(@"(git switch --detach (?<commit>\w+) && )?\./build\.sh (Deploy|ProvisionInfra|RollService|SmokeTestCluster)\b")]
+    private static partial Regex Deploying { get; }
+
+    /// <summary>Matches progress lines, which may or may not be printed depending on the polling intervals.</summary>
+    [GeneratedRegex(@"checking again|^[\d:]+ waiting for .* of at most ")]
+    private static partial Regex Progress { get; }
+
+    /// <summary>Matches times, ids and column padding, but not version numbers.</summary>
+    [GeneratedRegex(@"git switch --detach \w+ && |\d\d:\d\d(:\d\d)?|[\d.]+ ?(ms|s|m|h|%)(?!\w)|[0-9a-f]{8,}|[\s─-]")]
+    private static partial Regex Passing { get; }
+}

@@ -1,0 +1,45 @@
+using Quorum.Stories.Real.Seeds;
+
+namespace Quorum.Stories.Moving;
+
+/// <summary>
+/// Checks the properties of a move between two simulated clusters. The end-to-end tests <c>move-laws-…</c> check them on real nodes.
+/// </summary>
+public sealed class MovePropertyTests(ITestOutputHelper output) : LabScenario
+{
+    private const int Batches = 30, SeedsPerBatch = 10;
+
+    public static IEnumerable<TheoryDataRow<int>> FirstSeeds => Enumerable.Range(0, Batches).Select(batch =>
+        new TheoryDataRow<int>(batch * SeedsPerBatch).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, batch, Batches)));
+
+    [Theory]
+    [MemberData(nameof(FirstSeeds))]
+    public async Task Moves_OfGeneratedClusters_KeepTheProperties(int firstSeed)
+    {
+        var version = firstSeed / SeedsPerBatch % 3 == 2 ? "7.17.29" : OldLab.WithPlugins;
+        await using var old = await OldLab.BesideAsync(Lab, version);
+        using var here = await PlainClient.OpenAsync(Lab, 0);
+
+        output.WriteLine(await GeneratedMove.CheckAsync(Lab, old, here, Enumerable.Range(firstSeed, SeedsPerBatch)));
+    }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task PlantedBugs_InTheMovedIndices_AreFound()
+    {
+        await using var old = await OldLab.BesideAsync(Lab);
+        using var here = await PlainClient.OpenAsync(Lab, 0);
+        (string Path, string Body, string Finding)[] bugs =
+        [
+            ("_doc/stray", "{}", "documents"),
+            ("_mapping", """{"properties":{"stray":{"type":"long"}}}""", "the mappings"),
+            ("_settings", """{"index.blocks.write":true}""", "the settings"),
+        ];
+
+        foreach (var (seed, bug) in bugs.Index())
+        {
+            var move = new GeneratedMove(Lab, old, here, seed) { Spoil = index => here.SendAsync("PUT", $"/{index}/{bug.Path}", bug.Body) };
+            Assert.Contains(bug.Finding, await move.WhyBrokenAsync(), StringComparison.Ordinal);
+        }
+    }
+}

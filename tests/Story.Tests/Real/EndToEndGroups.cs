@@ -1,0 +1,42 @@
+using System.Globalization;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>Splits each cluster's end-to-end tests into groups that fit into one CI job. A group is never divided between jobs.</summary>
+internal static class EndToEndGroups
+{
+    public const int MostSeconds = 900;
+
+    /// <summary>The assumed duration of a test for a manually chosen seed. All other tests are listed in <c>seconds.txt</c>.</summary>
+    private const int SecondsOfASeed = 150;
+
+    /// <summary>The duration of each test, from <c>seconds.txt</c>.</summary>
+    public static Dictionary<string, int> Seconds { get; } =
+        File.ReadLines(Path.Combine(ProcessRun.Repository, "tests", "Story.Tests", "Real", "seconds.txt"))
+            .Where(line => line is not ("" or ['#', ..]))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .ToDictionary(words => words[0], words => int.Parse(words[1], CultureInfo.InvariantCulture));
+
+    /// <summary>Assigns each test to a group. The duration of a group's first test includes deploying the cluster.</summary>
+    public static IEnumerable<(EndToEndTest Trial, string Group, int Seconds)> Of(IEnumerable<EndToEndTest> trials)
+    {
+        foreach (var cluster in trials.GroupBy(trial => trial.Cluster))
+        {
+            var (group, used) = (0, 0);
+            foreach (var trial in cluster)
+            {
+                var seconds = SecondsOf(trial.Name);
+                if (used > 0 && used + seconds > MostSeconds)
+                {
+                    (group, used) = (group + 1, 0);
+                    seconds += SecondsOf(trial.BeginsSettled ? "first-deployment-small" : trial.Cluster);
+                }
+
+                used += seconds;
+                yield return (trial, $"{trial.Cluster} {group}", seconds);
+            }
+        }
+    }
+
+    private static int SecondsOf(string trial) => Seconds.GetValueOrDefault(trial, SecondsOfASeed);
+}

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using Xunit.Sdk;
+using Xunit.v3;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>The end-to-end tests on real nodes. To run one, use <c>./build.sh TestContainers --trials NAME</c>.</summary>
+[TestCaseOrderer(typeof(AsListed))]
+public sealed class EndToEndTests(SharedCluster cluster, ITestOutputHelper output) : IClassFixture<SharedCluster>
+{
+    private const int SecondsInAWeight = 5;
+
+    public static IEnumerable<TheoryDataRow<string>> Trials =>
+        from each in EndToEndGroups.Of(AllEndToEndTests.InOrder)
+        let name = each.Trial.Name
+        select new TheoryDataRow<string>(name)
+            .WithTrait("Trial", name)
+            .WithTrait("Promise", each.Trial.Promise)
+            .WithTrait("Fixture", each.Group)
+            .WithTrait("Weight", $"{1 + (each.Seconds / SecondsInAWeight)}")
+            .WithTrait(Tier.Name, AllEndToEndTests.OfCi.Contains(name) ? Tier.Ci : Tier.Scheduled);
+
+    [Theory]
+    [MemberData(nameof(Trials))]
+    public async Task Promise_OnRealNodes_Holds(string name)
+    {
+        var trial = AllEndToEndTests.Find(name);
+        using var deprecations = new DeprecationWatch();
+        var origin = await cluster.PrepareAsync(trial);
+
+        var watch = Stopwatch.StartNew();
+        var sight = await cluster.RunAsync(trial);
+
+        var warnings = deprecations.Warnings.ToList();
+        if (trial.PlantedWarning is { } planted)
+        {
+            var seen = warnings.RemoveAll(warning => warning.Contains(planted, StringComparison.Ordinal));
+            Assert.True(seen > 0, $"no node has warned: {planted}");
+        }
+
+        Assert.True(warnings is [], $"requests of ours are deprecated: {string.Join("; ", warnings)}");
+
+        // The TestContainers target builds a row of its results table from this output line.
+        var saw = trial.BeginsSettled ? $"{sight.Saw} ({origin})" : sight.Saw;
+        var row = sight with { Saw = saw, Seconds = sight.Seconds ?? watch.Elapsed.TotalSeconds };
+        output.WriteLine(JsonSerializer.Serialize(row, JsonSerializerOptions.Web));
+    }
+
+    [Fact]
+    public void TierCi_WithAllThatItsEndToEndTestsNeed_HasOneCluster()
+    {
+        var trials = AllEndToEndTests.OfCi.Select(AllEndToEndTests.Find).ToList();
+
+        Assert.Equal(["first-deployment-small"], trials.Select(trial => trial.Cluster).Distinct());
+        Assert.Empty(trials.Select(trial => trial.Needs).OfType<string>().Except(AllEndToEndTests.OfCi));
+    }
+
+    /// <summary>A CI job has 30 minutes, and spends a third of that time compiling and preparing Docker and the images.</summary>
+    [Fact]
+    public void EndToEndTests_ByTheirSeconds_FitIntoThePartsOfTheScheduledTier()
+    {
+        var script = File.ReadAllText(Path.Combine(ProcessRun.Repository, ".ci", "run"));
+        var parts = int.Parse(script.Split("trial_parts=")[1].Split('\n')[0], CultureInfo.InvariantCulture);
+        var groups =
+            EndToEndGroups.Of(AllEndToEndTests.InOrder).GroupBy(each => each.Group, each => each.Seconds).Select(group => group.Sum());
+
+        Assert.Equal(AllEndToEndTests.InOrder.Select(trial => trial.Name).Order(), EndToEndGroups.Seconds.Keys.Order());
+        Assert.InRange(groups.Max(), 1, EndToEndGroups.MostSeconds);
+
+        // As long as there are at least as many jobs as long groups, the test runner never assigns two long groups to one job.
+        Assert.InRange(groups.Count(seconds => seconds > EndToEndGroups.MostSeconds / 2), 1, parts);
+        Assert.InRange(groups.Sum() / parts, 1, EndToEndGroups.MostSeconds);
+    }
+
+    /// <summary>Orders the tests so that tests that share a cluster run consecutively.</summary>
+    public sealed class AsListed : ITestCaseOrderer
+    {
+        public IReadOnlyCollection<T> OrderTestCases<T>(IReadOnlyCollection<T> testCases) where T : notnull, ITestCase =>
+            [.. testCases.OrderBy(test => PlaceOf(test.Traits.GetValueOrDefault("Trial")?.Single()))];
+
+        private static int PlaceOf(string? name) => AllEndToEndTests.InOrder.FindIndex(trial => trial.Name == name);
+    }
+}

@@ -1,0 +1,101 @@
+using Quorum.Certificates;
+using Quorum.Secrets;
+using Quorum.Stories.BadDays;
+using static Quorum.Stories.Certificates.ClusterCertificates;
+
+namespace Quorum.Stories.Real;
+
+/// <summary>
+/// Tests complete CA rotations on real nodes. The previous CA's key is missing, and the previous certificates expire during the rotation.
+/// </summary>
+internal static class RotationEndToEnd
+{
+    private const string Resume = "RotateSecrets --clients-restarted";
+
+    /// <summary>A certificate lifetime that is long enough to restart the nodes, roll the first slot and run the client samples.</summary>
+    private static readonly TimeSpan IntoTheSecondRoll = TimeSpan.FromMinutes(6);
+
+    /// <summary>
+    /// A certificate lifetime that is long enough to restart the nodes. On a slow machine, the certificates expire before the nodes have
+    /// joined.
+    /// </summary>
+    private static readonly TimeSpan IntoThePause = TimeSpan.FromMinutes(2);
+
+    public static readonly EndToEndTest[] All =
+    [
+        new("rotation-cluster", "three nodes form one cluster", DeployAsync),
+        new("rotation-cut", "Elastic's clients get through a rotation whose former certificates expire in its second roll", CutAsync),
+        new("rotation-paused", "certificates expire while a rotation waits for the applications, which keep its CA", PauseAsync),
+    ];
+
+    private static async Task<EndToEndResult> DeployAsync(Lab lab)
+    {
+        await lab.MustAsync("Deploy");
+        await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
+        return new($"{Lab.BookCount} documents");
+    }
+
+    private static async Task<EndToEndResult> CutAsync(Lab lab)
+    {
+        using var clients = new ElasticClients(lab);
+        await clients.SetUpAsync();
+        var pause = await lab.MustAsync("RotateSecrets");
+        Assert.Contains("must load every certificate", pause.Output);
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+
+        var ends = await ShortenWithoutKeyAsync(lab, IntoTheSecondRoll);
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+        Assert.False((await lab.RunAsync(Resume, interruptAt: " rejoined and recovered")).Succeeded);
+        await lab.RunAsync("StartSlots");
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+
+        // Some nodes now have a certificate from the new CA, and the others from the previous CA.
+        Assert.Equal(Slots.Length - 1, await clients.CountNodesAsync());
+        await clients.RestartAsync();
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+
+        var followed = await ExpireAndFollowAsync(lab, ends);
+        Assert.Equal(Slots.Length, await clients.CountNodesAsync());
+        return new($"{followed}; the samples in Python, Node and .NET reach all nodes with one restart");
+    }
+
+    private static async Task<EndToEndResult> PauseAsync(Lab lab)
+    {
+        await lab.MustAsync("Application --application-name shop");
+        await lab.MustAsync("RotateSecrets");
+        var told = await lab.OnClusterAsync(async cluster => (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))!.CaPem);
+
+        var followed = await ExpireAndFollowAsync(lab, await ShortenWithoutKeyAsync(lab, IntoThePause));
+
+        var count = await lab.OnClusterAsync(async cluster =>
+        {
+            var login = (await cluster.LoginAsync(ClusterUse.Admin, lab.Cancellation))! with { CaPem = told };
+            var nodes = await cluster.NodesAsync(lab.Cancellation);
+            using var application = new HttpClient(cluster.Connections.Reach(login)) { BaseAddress = nodes[0] };
+            return await CountAsync(application);
+        });
+        Assert.Equal(Lab.BookCount, count);
+        return new($"{followed}: {count} documents, read with the CAs of the pause");
+    }
+
+    private static async Task<DateTimeOffset> ShortenWithoutKeyAsync(Lab lab, TimeSpan left)
+    {
+        var ends = await ShortenAsync(lab, left);
+        await DeleteCaKeyAsync(lab);
+        return ends;
+    }
+
+    private static async Task<string> ExpireAndFollowAsync(Lab lab, DateTimeOffset ends)
+    {
+        if (ends > lab.Clock.Now) await lab.Clock.Delay(ends.AddSeconds(1) - lab.Clock.Now, lab.Cancellation);
+
+        Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(Resume)).Output)?.Commands);
+        Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
+
+        var followed = await new Follower(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask)).FollowAsync();
+
+        Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
+        Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > ends.AddDays(364)));
+        return string.Join(" → ", followed);
+    }
+}

@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Aws;
+using Quorum.Foundation;
+using Quorum.Secrets;
+
+namespace Quorum.Bench;
+
+/// <summary>
+/// Measures the same commands on one cluster with each access method: direct, tunnel, and RunCommand with and without AWS's latency.
+/// </summary>
+internal static partial class AccessMethods
+{
+    private const int Documents = 5000, BulkSize = 1000;
+
+    public static async Task RunAsync(Measurements bench)
+    {
+        var plugin = Path.Combine(bench.Root, "tests", "Shared", "session-plugin");
+        AccessMethod[] ways =
+        [
+            new("direct", "direct", "none", 0, null),
+            new("`ssm` with a tunnel", "ssm", plugin, 0, new(Unchanged: 0, Roll: 0, Time: 1.2, Writes: 0.9, Drill: 0)),
+            new("`ssm` by RunCommand", "ssm", "none", 0, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
+            new("`ssm` by RunCommand, 1.5 s per call", "ssm", "none", 1500, new(Unchanged: 20, Roll: 150, Time: 2, Writes: 0.5, Drill: 20)),
+        ];
+        await using var sandbox = new Sandbox(bench.Root, "simulated");
+        await sandbox.BuildAsync("Deploy");
+        await FillAsync(sandbox);
+        await sandbox.BuildAsync("Snapshot");
+        (double Seconds, double Writes) direct = default;
+        foreach (var way in ways)
+        {
+            var point = way.Name;
+            if (way.Plugin == plugin && await bench.Shell.WhyNotAsync(plugin, "--version") is not null)
+            {
+                bench.Add(new(point, "all", "", []) { Skipped = "session-manager-plugin is not installed" });
+                continue;
+            }
+            File.AppendAllText(Path.Combine(sandbox.ConfigFolder, "elasticsearch.yml"), $"\n# {way.Name}\n");
+            var roll = await CountAsync(sandbox, way, "Deploy");
+            var (seconds, writes) = (sandbox.Seconds("RollService"), Writes(roll.Said));
+            if (way.Aims is null)
+            {
+                direct = (seconds, writes);
+                bench.Add(new(point, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
+                continue;
+            }
+            bench.Add(new(
+                point, $"roll time relative to direct ({seconds:0.0} s)", "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
+            bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
+            {
+                Aim = way.Aims.Writes,
+                MoreIsBetter = true,
+            });
+            bench.Add(new(point, "commands, roll", "", [roll.Commands]) { Aim = way.Aims.Roll });
+            // The number of SSM commands for an unchanged Deploy or a RestoreDrill does not depend on the latency.
+            if (way.DelayMilliseconds > 0) continue;
+            var unchanged = await CountAsync(sandbox, way, "Deploy");
+            var drill = await CountAsync(sandbox, way, "RestoreDrill", "--drill-index", "books");
+            bench.Add(new(point, "commands, unchanged `Deploy`", "", [unchanged.Commands]) { Aim = way.Aims.Unchanged });
+            bench.Add(new(point, "commands, `RestoreDrill`", "", [drill.Commands]) { Aim = way.Aims.Drill });
+        }
+    }
+
+    private static async Task<(double Commands, string Said)> CountAsync(Sandbox sandbox, AccessMethod way, params string[] words)
+    {
+        using var context = sandbox.Context();
+        using var http = new LocalAccessKey(context.Settings.LocalKeyFile).Client();
+        var own = $"{context.Settings.LocalEndpoint}/_quorum";
+        (await http.PutAsync($"{own}/command-delay/{way.DelayMilliseconds}", null)).EnsureSuccessStatusCode();
+        (await http.DeleteAsync($"{own}/calls")).EnsureSuccessStatusCode();
+        var said = await sandbox.BuildAsync([.. words, "--cluster-access", way.Access, "--session-plugin", way.Plugin]);
+        // Each SSM command causes exactly one permission check on its document, so counting those checks counts the commands.
+        var commands = JsonNode.Parse(await http.GetStringAsync($"{own}/calls"))!["calls"]!.AsArray()
+            .Where(call => $"{call!["action"]}" == "ssm:SendCommand" && $"{call["resource"]}".Contains(":document/"));
+        return (commands.Sum(call => (int)call!["count"]!), said);
+    }
+
+    private static double Writes(string said) => Acknowledged().Match(said) is { Success: true } writes
+        ? double.Parse(writes.Groups[1].Value, CultureInfo.InvariantCulture)
+        : throw new StageException("The roll did not report its number of acknowledged writes.", "set WriteProbe to true");
+
+    private static async Task FillAsync(Sandbox sandbox)
+    {
+        using var context = sandbox.Context();
+        var client = await (await context.ReadClusterAsync(default)).ClientAsync(ClusterUse.Admin, default);
+        await client.CreateIndexAsync("books", shards: 2, replicas: 1, default);
+        var books = Enumerable.Range(1, Documents).Select(number => KeyValuePair.Create($"{number}", $$"""{"title":"Book {{number}}"}"""));
+        foreach (var some in books.Chunk(BulkSize)) await client.BulkCreateAsync("books", some, default);
+    }
+
+    [GeneratedRegex(@"([0-9,]+)\s+acknowledged\s+writes")]
+    private static partial Regex Acknowledged();
+
+    /// <param name="Aims">The performance targets, or null for the baseline access method.</param>
+    private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Aims? Aims);
+
+    /// <param name="Writes">The target number of writes, as a fraction of the writes with direct access.</param>
+    private sealed record Aims(int Unchanged, int Roll, double Time, double Writes, int Drill);
+}

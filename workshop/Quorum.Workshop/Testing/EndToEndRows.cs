@@ -1,0 +1,95 @@
+using System.Text.Json;
+using Quorum.Drills;
+using Quorum.Foundation;
+using Quorum.Smoke;
+
+namespace Quorum.Workshop.Testing;
+
+/// <summary>
+/// Writes <c>containers.json</c> and <c>containers.md</c> after each end-to-end test, so that an interrupted run still has a report.
+/// </summary>
+internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
+{
+    private const string Held = "Held", Broken = "Broken", NotRun = "NotRun";
+
+    private static readonly string[] Columns =
+        ["test", "verdict", "s", "acknowledged", "lost", "disagree", "red", "zones down", "write gap", "read gap", "seen"];
+
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { WriteIndented = true };
+
+    private readonly OrderedDictionary<string, Row> _rows = [];
+    private int _chosen, _ended;
+
+    public string Counts => $"containers: {Count(Held)} held, {Count(Broken)} broken, {Count(NotRun)} not run";
+
+    public void Begin(IReadOnlyList<TestCase> trials, IReadOnlyList<TestCase> asked, EndToEndChoice choice)
+    {
+        foreach (var test in trials)
+        {
+            var promise = test.Values("Promise").FirstOrDefault(test.DisplayName);
+            var whyLeftOut = asked.Contains(test) ? choice.WhyLeftOut(test) : "not chosen";
+            _rows.Add(test.Trial!, new(test.Trial!, promise, NotRun, 0, whyLeftOut ?? "the run ended before it"));
+        }
+
+        _chosen = asked.Count(test => choice.WhyLeftOut(test) is null);
+        say($"running {Durations.Count(_chosen, "end-to-end test")}");
+        Write();
+    }
+
+    public void Take(TestResult result)
+    {
+        if (result.Case?.Trial is not { } name) return;
+
+        var verdict = result.End switch
+        {
+            TestEnd.Passed => Held,
+            TestEnd.Failed => Broken,
+            _ => NotRun,
+        };
+        var row = _rows[name] with { Verdict = verdict, Seconds = result.Seconds, Saw = result.Reason.Split("   at ")[0].Trim() };
+
+        // A scenario that passes writes its observations to the test output as JSON.
+        if (result.Output.StartsWith('{') && JsonSerializer.Deserialize<Row>(result.Output, Json) is { } sight)
+            row = sight with { Name = name, Promise = row.Promise, Verdict = verdict };
+
+        _rows[name] = row with { Seconds = Math.Round(row.Seconds, 1) };
+        say($"{++_ended} of {_chosen}, {name}: {Word(verdict)} after {result.Seconds:0} s. {row.Saw.Split('\n')[0]}".Trim());
+        Write();
+    }
+
+    private static string Word(string verdict) => verdict switch
+    {
+        Held => "held",
+        Broken => "BROKEN",
+        _ => "not run",
+    };
+
+    private static string[] Cells(Row row)
+    {
+        string[] numbers = row.Proof is { } proof
+            ?
+            [
+                $"{proof.Acknowledged}", $"{proof.Lost.Count}", $"{proof.Disagreements.Count}",
+                proof.RedMoments is [] ? "0" : $"{proof.RedSeconds:0.0} s", $"{proof.MostZonesDown}",
+                Gap(proof.WorstWrite), Gap(proof.WorstRead),
+            ]
+            : ["", "", "", "", "", "", ""];
+        var seen = row.Saw.Replace("|", "\\|", StringComparison.Ordinal).ReplaceLineEndings(" ");
+        return [row.Name, Word(row.Verdict), row.Verdict == NotRun ? "" : $"{row.Seconds:0.0}", .. numbers, seen];
+    }
+
+    private static string Gap(ProofMoment? moment) =>
+        moment is null ? "" : $"{moment.Length.TotalSeconds:0.0} s{(moment.Step.Length > 0 ? $" ({moment.Step})" : "")}";
+
+    private int Count(string verdict) => _rows.Values.Count(row => row.Verdict == verdict);
+
+    private void Write()
+    {
+        string[][] lines = [Columns, [.. Columns.Select(_ => "---")], .. _rows.Values.Select(Cells)];
+        artifacts.WriteText("containers.md", string.Concat(lines.Select(cells => $"| {string.Join(" | ", cells)} |\n")));
+        artifacts.WriteText("containers.json", JsonSerializer.Serialize(_rows.Values, Json));
+    }
+
+    private sealed record Row(
+        string Name, string Promise, string Verdict, double Seconds, string Saw, ProofResult? Proof = null, DrillResult? Drill = null);
+}
