@@ -34,7 +34,8 @@ public sealed class OlderCommitPropertyTests
     }
 
     [Fact]
-    public Task Deploy_InASampleOfHistories_RemovesNothingWithoutConsent() => Team.RunAsync<Origin>(Property, Team.Histories, 1, CheckAsync);
+    public Task Deploy_InASampleOfHistories_RemovesNothingWithoutConsent() =>
+        Team.RunAsync<Origin>(Property, Team.Histories, 1, CheckAsync);
 
     [Fact]
     public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() => Team.RunAsync<Origin>(Property, Raised, 1, CheckAsync);
