@@ -101,7 +101,7 @@ follow_output drift none 'Something in prod was changed by hand' 'Prod is as it 
 This issue is closed by the first nightly that finds no such change."
 
 follow_output endings none 'Something in prod ends soon' 'Nothing is due any more' \
-  "Each line shows an item that expires and how to renew it. \`./build.sh Docs what-ends\` has the complete list.
+  "Each line shows an item that expires and how to renew it. \`./build.sh Docs expiry\` has the complete list.
 This issue is closed by the first nightly that finds nothing due."
 
 follow_schedules

@@ -26,7 +26,9 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["class-b-failure"] = "failed-upgrade",
         ["mutation"] = "testing",
         ["mutation-results"] = "testing",
+        ["rights"] = "permissions",
         ["speed"] = "benchmarks",
+        ["what-ends"] = "expiry",
     };
 
     /// <summary>Pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>

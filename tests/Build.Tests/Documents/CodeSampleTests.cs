@@ -5,7 +5,7 @@ namespace Build.Tests.Documents;
 /// <summary>Compiles and runs the documentation's C# samples exactly as they are written.</summary>
 public sealed partial class CodeSampleTests
 {
-    private const string SingleStages = "docs/your-repository.md#Take single stages";
+    private const string SingleStages = "docs/your-repository.md#Use individual stages";
     private const string Resource = "docs/your-repository.md#Add a resource";
     private const string Transformation = "docs/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";

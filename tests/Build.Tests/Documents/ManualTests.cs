@@ -41,8 +41,8 @@ public sealed class ManualTests
     [InlineData("docs/runbooks/red.md", "The cluster is red")]
     [InlineData(@"runbooks\red.md#first", "The cluster is red")]
     [InlineData("changelog", "Changelog")]
-    [InlineData("runbooks", "Bad days")]
-    [InlineData("docs/runbooks/README.md", "Bad days")]
+    [InlineData("runbooks", "Runbooks")]
+    [InlineData("docs/runbooks/README.md", "Runbooks")]
     public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
 
     /// <summary>All pages of the releases 4be3468, 3a2204c and 8f32396.</summary>
@@ -63,7 +63,9 @@ public sealed class ManualTests
     [Theory]
     [InlineData("class-b-failure", "A version change failed")]
     [InlineData("docs/applications.md", "Give somebody read access")]
-    [InlineData("first-year", "Make room")]
+    [InlineData("what-ends", "What expires, and how it is renewed")]
+    [InlineData("rights", "IAM permissions of each role")]
+    [InlineData("first-year", "Add capacity")]
     [InlineData("mutation-results", "planted bugs")]
     [InlineData("speed", "Benchmarks")]
     [InlineData("upgrading", "./build.sh Docs from-a-fork")]

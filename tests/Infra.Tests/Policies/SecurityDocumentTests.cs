@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Policies;
 
-/// <summary>docs/reference/rights.md lists every IAM action with its reason. The list is generated from the policies.</summary>
+/// <summary>docs/reference/permissions.md lists every IAM action with its reason. The list is generated from the policies.</summary>
 public sealed class SecurityDocumentTests
 {
     private const string Begin = "<!-- rights: made from infra/, see SecurityDocumentTests -->", End = "<!-- /rights -->";
@@ -13,7 +13,7 @@ public sealed class SecurityDocumentTests
 
     internal static readonly string Docs = Path.Combine(Repository(), "docs");
 
-    private static readonly string Document = Path.Combine(Docs, "reference", "rights.md");
+    private static readonly string Document = Path.Combine(Docs, "reference", "permissions.md");
 
     [Fact]
     public async Task Rights_OfEveryRole_StandInTheDocumentWithTheirReason()

@@ -31,7 +31,7 @@ public sealed class DiagnosisTests
         ["first deployment"] = (Unreachable(Empty, Empty, Empty) with { FormedAs = null }, "^starting "),
         ["masters deleted"] =
             (With(Member, Member, Member, Stranger) with { FormedAs = null }, "^earlier-cluster! . the data on d-data .*theirs"),
-        ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a "),
+        ["foreign volume"] = (With(Stranger), "^other-cluster! .*a-data .*theirs.*WipeSlot --slot-to-wipe a$"),
         ["foreign volume, no master"] = (Unreachable(Stranger, Starting, Starting), "^starting "),
         ["own volume"] = (With(Starting with { DataOf = "ours" }), @"^starting \| a still starting.*Status$"),
         ["no instance"] = (With(new SlotSymptoms("", SlotState.WithoutInstance), Starting), @"^no-instance \| no instance for a:"),

@@ -137,7 +137,7 @@ public sealed class TestRunTests
         var first = new TestResult("Law.A", TestEnd.Passed) { Output = "[COUNT] 12 points\n" };
         var report = new TestReport([first, first with { Output = "a line\n[COUNT] 30 points\n" }]);
 
-        Assert.Equal(["Played 42 points"], report.Played());
+        Assert.Equal(["Ran 42 points"], report.CaseCounts());
         Assert.Empty(report.Skipped());
     }
 }

@@ -31,7 +31,8 @@ public sealed class ParallelReadTests : LabScenario
     {
         string[] locked =
         [
-            "AwsClients._created", "BastionLookup._silent", "ClusterConnections._shared", "SessionTunnels._hosts", "SessionTunnels._started",
+            "AwsClients._created", "BastionLookup._silent", "ClusterConnections._shared", "SessionTunnels._hosts",
+            "SessionTunnels._started",
             "TunnelOutages._hosts", "Facts._known",
         ];
         string[] replacedButNeverChanged = ["EcsClusterReader._stoppedTasks"];

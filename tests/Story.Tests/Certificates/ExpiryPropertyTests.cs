@@ -62,7 +62,7 @@ public sealed class ExpiryPropertyTests
             failures.Add($"{expiry} at write {point.Number}, {point.Write.Name}: {why}{printed}\n");
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the law of expiry");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the property test for expiry");
         Assert.True(failures is [], $"{name}: {failures.Count} of {histories.Count} histories failed.\n{string.Concat(failures)}");
     }
 }

@@ -20,8 +20,8 @@ public sealed class FirstYearTests : LabScenario
     private readonly Page _logins = new("docs/access.md");
 
     private readonly Page _page = new(
-        "docs/access.md#See who is slow",
-        "docs/access.md#Make room",
+        "docs/access.md#Find a busy node",
+        "docs/access.md#Add capacity",
         "docs/upgrading.md#Upgrade Elasticsearch",
         "docs/restore.md#Move to another account");
 

@@ -71,7 +71,7 @@ public sealed class CancelPropertyTests
             failures.Add($"{cancel} at write {point.Number}, {point.Write.Name}: {failure.Message}{printed}\n");
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the law of cancels");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {histories.Count} histories of the property test for cancellations");
         Assert.True(failures is [], $"{name}: {failures.Count} of {histories.Count} histories failed.\n{string.Concat(failures)}");
     }
 }

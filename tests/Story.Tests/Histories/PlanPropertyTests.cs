@@ -95,7 +95,7 @@ public sealed class PlanPropertyTests
             if (faults.Count > 0) failures.Add($"{history.Name}: {string.Join("; ", faults)}{details}");
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the law of the plan");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the property test for the plan");
         Assert.NotEqual(0, played);
         Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
     }

@@ -11,7 +11,7 @@ namespace Quorum.Stories.Histories;
 /// </summary>
 public sealed partial class ReadOnlyPropertyTests
 {
-    private const string Property = "looks", Nightly = "Smoke --write-probe false";
+    private const string Property = "read-only commands", Nightly = "Smoke --write-probe false";
 
     private static readonly string[] ReadOnlyCommands = ["Smoke", Nightly, "Status", "RestoreDrill"];
 

@@ -43,10 +43,10 @@ internal static class Team
     /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
     /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
     /// <param name="most">The maximum number of histories to run, not counting those that cannot happen.</param>
-    public static async Task RunAsync<T>(string law, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
+    public static async Task RunAsync<T>(string property, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
         where T : struct, Enum
     {
-        var chance = new SeededRandom(SampleSeed.Value).Fork(law);
+        var chance = new SeededRandom(SampleSeed.Value).Fork(property);
         var circumstances = Enum.GetValues<T>();
         var (played, failures) = (0, new List<string>());
         foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
@@ -65,7 +65,7 @@ internal static class Team
             }
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the law of {law}");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the property test for {property}");
         Assert.NotEqual(0, played);
         Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
     }

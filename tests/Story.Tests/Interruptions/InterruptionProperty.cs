@@ -15,7 +15,7 @@ internal static class InterruptionProperty
         var failures = new List<string>();
         await foreach (var (point, details) in trial.FailuresAsync(points)) failures.Add(Report(situation, point, details));
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of interruptions");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the property test for interruptions");
         Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Concat(failures)}");
     }
 

@@ -44,7 +44,7 @@ public sealed class InterruptionTests
 
         var first = await trial.FailuresAsync(trial.Points.Where(point => point.Other is null), bug).FirstOrDefaultAsync();
 
-        Assert.Matches($"{bug.Spoils}.*; without the interruption: ", first.Details ?? "the law holds at every point");
+        Assert.Matches($"{bug.Spoils}.*; without the interruption: ", first.Details ?? "the property holds at every point");
     }
 
     [Fact]

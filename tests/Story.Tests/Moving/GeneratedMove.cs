@@ -47,7 +47,7 @@ internal sealed class GeneratedMove
             if (await move.WhyBrokenAsync() is { } why) failures.Add(why);
         }
 
-        Require(failures is [], $"{failures.Count} of {moves.Count} moves broke a law:\n{string.Join('\n', failures)}");
+        Require(failures is [], $"{failures.Count} of {moves.Count} moves broke a property:\n{string.Join('\n', failures)}");
         var kinds = moves.SelectMany(move => move._life.Events).CountBy(happened => happened.Split(':')[0]);
         return $"{moves.Count} moves, with {string.Join(", ", kinds.Select(kind => $"{kind.Key} ({kind.Value})"))}";
     }
@@ -88,7 +88,7 @@ internal sealed class GeneratedMove
             _life.Retire(index => IsOf(part, index));
             var names = await _answers.RequireAsync(index => parts[..(place + 1)].Any(moved => IsOf(moved, index)), IsNamed);
             Require(names > 0, "nothing was compared");
-            Require(await GivingUpAsync() is null, "law 4: Status shows a move that has ended");
+            Require(await GivingUpAsync() is null, "property 4: Status shows a move that has ended");
 
             var health = await _here.GetAsync("/_cluster/health?wait_for_status=green&timeout=30s");
             Require($"{health["status"]}" == "green", "the cluster stays yellow, so no roll could follow");
@@ -110,11 +110,12 @@ internal sealed class GeneratedMove
         foreach (var (index, words) in _life.Differences.Where(each => IsOf(part, each.Index)))
         {
             var isTold = plan.Output.Split('\n').Any(line => line.Contains(index, StringComparison.Ordinal) && line.Contains(words));
-            Require(isTold, $"law 1: the first plan does not say \"{words}\" of {index}: {plan.Output}");
+            Require(isTold, $"property 1: the first plan does not say \"{words}\" of {index}: {plan.Output}");
         }
 
         foreach (var name in staying)
-            Require(plan.Output.Contains(name, StringComparison.Ordinal), $"law 1: the first plan does not name {name}: {plan.Output}");
+            Require(
+                plan.Output.Contains(name, StringComparison.Ordinal), $"property 1: the first plan does not name {name}: {plan.Output}");
     }
 
     private async Task RoundsAsync(string move, string part)
@@ -128,7 +129,7 @@ internal sealed class GeneratedMove
         }
 
         var givingUp = await GivingUpAsync();
-        Require(givingUp is not null, "law 4: Status does not show the move");
+        Require(givingUp is not null, "property 4: Status does not show the move");
         if (OneIn(6)) await GiveUpAsync(givingUp!, part);
 
         var isFree = !(await _here.TrySendAsync("GET", $"/{_life.Series}", null)).IsSuccess;
@@ -150,10 +151,10 @@ internal sealed class GeneratedMove
     {
         _life.Events.Add(GivenUp(part));
         var others = (await IdentitiesAsync()).Keys.Where(index => !IsOf(part, index)).ToHashSet();
-        Require(!(await RunAsync(command)).Succeeded, "law 4: a move is given up without consent");
+        Require(!(await RunAsync(command)).Succeeded, "property 4: a move is given up without consent");
         await ConfirmAsync(command);
-        Require(others.SetEquals((await IdentitiesAsync()).Keys), "law 4: giving up leaves a copy, or deletes another index");
-        Require(await GivingUpAsync() is null, "law 4: Status shows a move that was given up");
+        Require(others.SetEquals((await IdentitiesAsync()).Keys), "property 4: giving up leaves a copy, or deletes another index");
+        Require(await GivingUpAsync() is null, "property 4: Status shows a move that was given up");
     }
 
     private async Task<LabRun> SwitchOverAsync(string move, string part)
@@ -169,13 +170,13 @@ internal sealed class GeneratedMove
         if (before.ContainsKey(_life.Series)) await UntilTheDryRunPassesAsync($"{move} --move-last");
 
         var last = await RunAsync($"{move} --move-last");
-        Require(last.Succeeded, $"law 2: the dry run has passed, and the last round has not: {last.Output}");
+        Require(last.Succeeded, $"property 2: the dry run has passed, and the last round has not: {last.Output}");
         if (Spoil is not null) await Spoil(_life.Open.First(index => IsOf(part, index)));
 
         foreach (var (index, identity) in await IdentitiesAsync())
         {
             var isKept = before.GetValueOrDefault(index, identity) == identity;
-            Require(isKept || _life.Changed.Contains(index), $"law 3: {index} has not changed, and was restored in the pause");
+            Require(isKept || _life.Changed.Contains(index), $"property 3: {index} has not changed, and was restored in the pause");
             if (isKept) continue;
 
             var count = (await _here.GetAsync($"/{index}/_count"))["count"];
@@ -208,8 +209,8 @@ internal sealed class GeneratedMove
         var index = _life.Open.First(index => IsOf(part, index));
         await _life.WriteAsync(index);
         _life.Events.Add($"a write after the last snapshot: {index}");
-        Require(!(await RunAsync($"{move} --move-last")).Succeeded, "law 1: the last round has passed without a late write");
-        Require(!(await RunAsync($"{move} --move-last --dry-run")).Succeeded, "law 2: the last round fails, and its dry run passes");
+        Require(!(await RunAsync($"{move} --move-last")).Succeeded, "property 1: the last round has passed without a late write");
+        Require(!(await RunAsync($"{move} --move-last --dry-run")).Succeeded, "property 2: the last round fails, and its dry run passes");
         await SnapshotAsync();
     }
 
@@ -218,7 +219,7 @@ internal sealed class GeneratedMove
         for (var refusals = 0; await RunAsync($"{move} --dry-run") is { Succeeded: false } refused; refusals++)
         {
             var advice = PrintedAdvice.First(refused.Output, "exclude the listed names");
-            Require(advice is not null && refusals < MostRefusals, $"law 2: the advice does not lead on: {refused.Output}");
+            Require(advice is not null && refusals < MostRefusals, $"property 2: the advice does not lead on: {refused.Output}");
             await ConfirmAsync(advice!.Commands[0]);
         }
     }

@@ -107,5 +107,5 @@ internal sealed class SameResponses(PlainClient old, PlainClient here, string st
     private static string Sorted(IEnumerable<string> texts) => string.Join(' ', texts.Order(StringComparer.Ordinal));
 
     private static void RequireSame(string what, string theirs, string ours) =>
-        Require(theirs == ours, $"law 1: {what} differ\n  old:  {theirs}\n  here: {ours}");
+        Require(theirs == ours, $"property 1: {what} differ\n  old:  {theirs}\n  here: {ours}");
 }

@@ -120,7 +120,7 @@ public sealed class StackPropertyTests
             failures.Add($"{point}: {details}");
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the law of the stack");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {points.Count} points of the property test for the stack");
         Assert.True(failures is [], $"{failures.Count} of {points.Count} points failed.\n{string.Join('\n', failures)}");
     }
 }

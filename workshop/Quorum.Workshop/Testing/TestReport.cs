@@ -11,7 +11,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
 
     public string Counts => $"{Count(TestEnd.Passed)} passed, {Count(TestEnd.Failed)} failed, {Count(TestEnd.Skipped)} skipped";
 
-    public IEnumerable<string> Lines => [.. Slowest(), .. Skipped(), .. Played(), Counts];
+    public IEnumerable<string> Lines => [.. Slowest(), .. Skipped(), .. CaseCounts(), Counts];
 
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public void RequireSuccess()
@@ -44,11 +44,11 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     }
 
     /// <summary>Adds up the case counts that property tests print in lines such as <c>[COUNT] 12 points</c>.</summary>
-    public IEnumerable<string> Played() =>
+    public IEnumerable<string> CaseCounts() =>
         from result in Results
         from line in Counted.Matches(result.Output)
         group int.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture) by line.Groups["what"].Value into counts
-        select $"Played {counts.Sum()} {counts.Key}";
+        select $"Ran {counts.Sum()} {counts.Key}";
 
     private int Count(TestEnd end) => Results.Count(result => result.End == end);
 

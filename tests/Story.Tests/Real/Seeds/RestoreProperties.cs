@@ -21,12 +21,12 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         var traces = await TracesAsync();
         if (_unconfirmed is var (last, earlier) && earlier != traces)
-            Broken.Add($"law 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
+            Broken.Add($"property 2: {last} did what cannot be taken back. Before: {earlier}. After: {traces}");
 
         var isConfirmed = command.Contains("--confirm", StringComparison.Ordinal);
         _unconfirmed = isConfirmed ? null : (command, traces);
         if (isConfirmed && !lab.Printed.Contains("detached", StringComparison.Ordinal))
-            Broken.Add($"law 2: nothing said to look for a detached volume before {command}");
+            Broken.Add($"property 2: nothing said to look for a detached volume before {command}");
     }
 
     public async Task JudgeEndAsync(BusyClient busy)
@@ -36,12 +36,12 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         {
             if (!present.TryGetValue(name, out var state))
             {
-                Broken.Add($"law 1: {name} is gone");
+                Broken.Add($"property 1: {name} is gone");
                 continue;
             }
 
             if (history.Closed.Contains(name) != (state == "close"))
-                Broken.Add($"law 1: {name} is now in the state {state}");
+                Broken.Add($"property 1: {name} is now in the state {state}");
             if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
 
             var after = await IndexReading.ReadAsync(client, name);
@@ -51,7 +51,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
             var missing = busy.Acknowledged.FindAll(
                 each => each.Index == name && !after.Shards.Any(s => s.ContainsKey(each.Id)));
             if (missing.Count > 0)
-                Broken.Add($"law 3: {name} lacks {missing.Count} writes that it took during the restore");
+                Broken.Add($"property 3: {name} lacks {missing.Count} writes that it took during the restore");
         }
 
         var snapshots = (await client.GetAsync("/_snapshot/quorum/_all"))["snapshots"]!.AsArray();
@@ -68,19 +68,19 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     {
         var restored = await IndexReading.ReadAsync(client, deleted);
         for (var shard = 0; shard < restored.Shards.Count; shard++)
-            Compare($"law 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
+            Compare($"property 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
 
         foreach (var (name, before) in history.Before.Where(index => index.Key != deleted))
         {
             var aliases = before.Definition["aliases"]!.AsObject();
-            Compare($"law 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
+            Compare($"property 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
 
             // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
             var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
             foreach (var (alias, today) in shared)
             {
                 if ($"{today!["is_write_index"]}" != "true")
-                    Broken.Add($"law 4: {deleted} has {name}'s alias {alias} again");
+                    Broken.Add($"property 4: {deleted} has {name}'s alias {alias} again");
             }
         }
     }
@@ -104,14 +104,14 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         var label = $"{name}[{shard}]";
         if (!lost.Contains(label))
         {
-            Compare($"law 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
+            Compare($"property 1: in the surviving {label},", history.Before[name].Content(shard), after.Content(shard));
             return;
         }
 
         if (!history.Saved.TryGetValue(name, out var saved))
         {
             Fates.Add("unsaved");
-            Compare($"law 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
+            Compare($"property 6: in the unsaved {label},", new JsonObject(), after.Content(shard));
             return;
         }
 
@@ -126,17 +126,17 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         }
 
         Fates.Add("beside");
-        Compare($"law 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
+        Compare($"property 3: in {label}, which cannot be refilled faithfully,", new JsonObject(), after.Content(shard));
         var copy = (await client.IndicesAsync(name)).Keys.FirstOrDefault(each => each == Beside + name);
         if (copy is null)
         {
-            Broken.Add($"law 6: {label} was in a snapshot, and is neither back nor in {Beside}{name}");
+            Broken.Add($"property 6: {label} was in a snapshot, and is neither back nor in {Beside}{name}");
             return;
         }
 
         _copies.Add(copy);
         var beside = await IndexReading.ReadAsync(client, copy);
-        Compare($"law 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
+        Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
     }
 
     private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
