@@ -32,6 +32,13 @@ public sealed class InterruptedReplacementTests : LabScenario
 
         await SwitchAsync(0);
         Assert.Equal(0, await TerminationsAsync(RollEnd.Completed));
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running, replaced: [null, null, instances[2]]));
+
+        // Somebody has started es-a1, and ECS has not placed its task yet.
+        await context.Aws.Ecs.UpdateServiceAsync(new() { Cluster = Lab.ClusterName, Service = "es-a1", DesiredCount = 1 });
+        Assert.Equal(0, await TerminationsAsync(RollEnd.Running));
+
+        await site.Ecs.StopAsync(0, Lab.Cancellation);
         Assert.NotEqual(0, await TerminationsAsync(RollEnd.Running));
 
         var ready = (await site.Ecs.ReadAsync(site.Present, Lab.Cancellation)).Slots[0].ReadyInstance;
@@ -44,9 +51,9 @@ public sealed class InterruptedReplacementTests : LabScenario
             await new SlotGroups(http).SwitchToOnDemandAsync(slots[slot].Group, Lab.Cancellation);
         }
 
-        async Task<int> TerminationsAsync(RollEnd end)
+        async Task<int> TerminationsAsync(RollEnd end, IEnumerable<string?>? replaced = null)
         {
-            var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. instances] };
+            var record = new RollRecord { RollId = "roll-1", Fingerprint = "goal", End = end, Replaced = [.. replaced ?? instances] };
             await site.Store.WriteRecordAsync(site.Present, record, Lab.Cancellation);
             var runner = new Runner();
             await runner.RunAsync(() => cluster.InterruptedReplacement.FinishAsync(Lab.Cancellation));
