@@ -6,10 +6,10 @@ namespace Quorum.Foundation;
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
     /// <summary>
-    /// The opening words of advice to do a dry run first. Used when no commit matches the deployed files, because any deployment may then
-    /// introduce changes.
+    /// The words between a dry run and the real command. A dry run is advised when no commit matches the deployed files, because any
+    /// deployment may then introduce changes.
     /// </summary>
-    public const string DryRunFirst = "after checking";
+    public const string DryRunFirst = "and if its plan is what you expect";
 
     private const int ShortId = 8;
 
@@ -40,5 +40,5 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
         return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
     }
 
-    private static string AfterADryRun(string command) => $"{DryRunFirst} {command} --dry-run, {command}";
+    private static string AfterADryRun(string command) => $"{command} --dry-run, {DryRunFirst}, {command}";
 }

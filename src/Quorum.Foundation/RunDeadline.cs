@@ -6,7 +6,7 @@ namespace Quorum.Foundation;
 /// A run's deadline: the time when its CI job times out or its credentials expire. The run stops itself before the deadline, with every
 /// node running.
 /// </summary>
-/// <param name="what">What happens at the deadline, for use in messages, e.g. <c>the job ends</c>.</param>
+/// <param name="what">What happens at the deadline, for use in messages, e.g. <c>the job times out</c>.</param>
 internal sealed class RunDeadline(DateTimeOffset at, string what)
 {
     public const string JobVariable = "QUORUM_JOB_ENDS", CredentialsVariable = "AWS_CREDENTIAL_EXPIRATION";
@@ -43,7 +43,7 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
         var credentials = hasSession ? TimeOf(variable(CredentialsVariable)) : null;
         if (credentials is { } expiry && !(job <= expiry)) return new(expiry, "the credentials expire");
 
-        return job is { } end ? new(end, "the job ends") : null;
+        return job is { } end ? new(end, "the job times out") : null;
     }
 
     /// <param name="work">What the time is needed for.</param>

@@ -73,12 +73,17 @@ public sealed record InputProblem(string Parameter, string Value, string Right)
     /// <summary>A value that would do, where there is one that the person may have meant.</summary>
     public string? Instead { get; init; }
 
+    /// <summary>The value in the syntax of a profile, where that differs from <see cref="Value"/>.</summary>
+    internal string? AsJson { get; init; }
+
+    private string ShownValue => Value.Length == 0 ? "(empty)" : AsJson ?? Value;
+
     /// <summary><c>ZoneCount</c> → <c>zone-count</c>, as written on the command line.</summary>
     public static string Kebab(string name) =>
         string.Concat(name.Select((ch, i) => char.IsUpper(ch) && i > 0 ? $"-{char.ToLowerInvariant(ch)}" : $"{char.ToLowerInvariant(ch)}"));
 
     public override string ToString() => string.Concat(
-        $"{Parameter} = {(Value.Length == 0 ? "(empty)" : Value)}: {Right}{(Place is null ? "" : $" ({Place})")}".Select(Visible));
+        $"{Parameter} = {ShownValue}: {Right}{(Place is null ? "" : $" ({Place})")}".Select(Visible));
 
     // A character that cannot be seen may be the whole problem.
     private static string Visible(char ch) =>

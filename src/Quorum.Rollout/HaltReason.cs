@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Rollout;
 
@@ -155,7 +156,7 @@ public static class HaltReason
         return new(
             "instance-late",
             $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
-                + $"(launch template: {view.Goal.Slots[slot].Launch}; time limit {Words.Span(view.Policy.InstanceBudget)})",
+                + $"(expected {view.Goal.Slots[slot].Launch?.InWords}; time limit {Words.Span(view.Policy.InstanceBudget)})",
             $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
                 + $"run again after an instance has registered with ECS, which starts {view.NameOf(slot)} automatically. {FormerAmi}");
     }
@@ -166,7 +167,8 @@ public static class HaltReason
         return new(
             "instance-came-behind",
             $"the Auto Scaling group of {view.NameOf(slot)} uses an outdated launch template: it replaced instance "
-                + $"{view.Record.ReplacedOf(slot)} with {came?.Id}, which uses {came?.From} instead of {view.Goal.Slots[slot].Launch}",
+                + $"{view.Record.ReplacedOf(slot)} with {came?.Id}, which uses {came?.From?.InWords} "
+                + $"instead of {view.Goal.Slots[slot].Launch?.InWords}",
             $"to update the group's launch template version, run {Advice.ProvisionInfra}; then run {Advice.RefreshInstances}");
     }
 
@@ -180,8 +182,8 @@ public static class HaltReason
 
     public static Finding NoProgress(RollView view, Decision wait) => new(
         "no-progress",
-        $"the roll made no progress for {Words.Span(view.Policy.NoProgressBudget)} (waiting for {wait.For.ToString().ToLowerInvariant()}"
-            + $"{(wait.Slots.IsEmpty ? "" : $" of {view.NameOf(wait.Slots.First)}")})",
+        $"the roll made no progress for {Words.Span(view.Policy.NoProgressBudget)} "
+            + $"while {DecisionText.Of(wait, view.Observation, view.Goal, view.Policy)}",
         $"to see the state of the roll, run {Advice.Status}; then run again to resume\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding RollBudget(TimeSpan limit) => new(

@@ -29,8 +29,8 @@ public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Wo
         var deploy = await desk.RunAsync(release, "./build.sh Deploy");
 
         TestContext.Current.TestOutputHelper!.WriteLine(update);
-        Assert.Contains($"one-time step: for {version.Split('-')[0]}: ", update);
-        Assert.DoesNotContain("one-time step: for ", await desk.RunAsync(release, "./build.sh Update"));
+        Assert.Contains($"one-time step for {version.Split('-')[0]}: ", update);
+        Assert.DoesNotContain("one-time step for ", await desk.RunAsync(release, "./build.sh Update"));
         Assert.Matches("SmokeTestCluster +Unchanged", deploy);
         Assert.Matches("\"count\": ?20\\b", await desk.RunAsync(release, "./build.sh Curl /shop-books/_count --curl-as elastic"));
         await desk.RunAsync(release, "./build.sh LocalDown --forget");

@@ -43,7 +43,7 @@ public sealed class TeamRepositoryTests(Workstation desk) : IClassFixture<Workst
         var next = await PackAsync("1.0.1");
         desk.Edit("search/Directory.Build.props", text => text.Replace(first, next));
         desk.Edit("search/build.sh", text => text.Replace("unset CDPATH", "# ours\nunset CDPATH"));
-        Assert.Matches("(?s)Deploy would restart.*Run ./build.sh Update", (await desk.TryAsync("search", "./build.sh Plan")).All);
+        Assert.Matches("(?s)Deploy would restart.*run ./build.sh Update", (await desk.TryAsync("search", "./build.sh Plan")).All);
         Assert.Matches("Update +Changed .*kept your edits in the new build.sh", await desk.RunAsync("search", "./build.sh Update"));
         Assert.Matches("(?s)# ours.*# the next version", File.ReadAllText(desk.At("search/build.sh")));
         Assert.Matches("RollService +Changed", await desk.RunAsync("search", "./build.sh Deploy"));

@@ -13,7 +13,7 @@ public interface IDestroy : ILocalCloud
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy, RestoreData, MoveIn: the cluster's name, as a confirmation; it skips Destroy's prompt, "
+        "Destroy, Curl, Deploy, RestoreData, MoveIn, WipeSlot: the cluster's name, as a confirmation; it skips Destroy's prompt, "
         + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot discard data, "
         + "and lets Deploy remove things even though the checkout is out of date")]
     sealed string? Confirm => TryGetValue(() => Confirm);

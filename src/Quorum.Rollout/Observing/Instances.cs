@@ -10,6 +10,10 @@ public sealed record LaunchVersion(string Template, long Number)
     public bool IsBehind(LaunchVersion wanted) =>
         Template != wanted.Template || Number < wanted.Number;
 
+    /// <summary>The text for messages.</summary>
+    internal string InWords => $"version {Number} of launch template {Template}";
+
+    // This text is part of a goal's stored fingerprint, so it must not change.
     public override string ToString() => $"version {Number} of {Template}";
 }
 
@@ -38,7 +42,7 @@ public sealed record InstanceSnapshot(DateTimeOffset At, ImmutableArray<Immutabl
         var instance = BehindOf(slot, goal);
         return goal.Slots[slot].Unwanted is { } unwanted && unwanted.Id == instance?.Id
             ? $"{unwanted.Id} {unwanted.Why}"
-            : $"{instance?.Id} was launched from {instance?.From}";
+            : $"{instance?.Id} was launched from {instance?.From?.InWords}";
     }
 
     /// <summary>The slot's only instance; null when there is none, or several.</summary>

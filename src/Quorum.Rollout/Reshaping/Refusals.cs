@@ -87,9 +87,13 @@ internal static class Refusals
         var first = shards.FirstOrDefault();
         if (first is null) return new("tier-last-node", $"{loss}, but new indices need a node in this tier", keep);
 
+        var problem = $"{loss}, but still holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}";
+        var isNeededWhenEmpty = (tier & (SlotRoles.Content | SlotRoles.Hot)) != 0;
+        if (isNeededWhenEmpty) return new("tier-vanishes", problem, keep);
+
         return new(
             "tier-vanishes",
-            $"{loss}, but still holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}",
+            problem,
             $"{keep}, or first move each index to a tier that stays: PUT /{first.Index}/_settings "
                 + """{"index.routing.allocation.include._tier_preference":"data_hot"}""");
     }

@@ -21,7 +21,7 @@ internal sealed class CertificateReader(
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is not { } text) return null;
 
-        var state = TlsState.Parse(text);
+        var state = TlsState.Parse(text, names.Path);
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
 

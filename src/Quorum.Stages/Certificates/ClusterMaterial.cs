@@ -67,7 +67,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
     /// <summary>Returns the TLS state, or null if no certificates have been created yet.</summary>
     public async Task<TlsState?> StateAsync(CancellationToken cancellation) =>
-        await store.ReadAsync(names.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
+        await store.ReadAsync(names.TlsState, cancellation) is { } text ? TlsState.Parse(text, names.Path) : null;
 
     /// <summary>Creates a slot's certificate and key unless both exist. A certificate without its key is useless and is replaced.</summary>
     public async Task IssueAsync(

@@ -44,7 +44,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     /// </param>
     public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
     {
-        var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "");
+        var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "", names.Path);
         var wanted = await ReadAsync(source, cancellation);
 
         // No client can have read a CA that this run has only just published.

@@ -76,7 +76,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         if (made.Count > 0)
         {
             var folders = $"{cluster.Infra.ParameterPath} and /quorum-ca/{cluster.Infra.ClusterName}";
-            run.Progress.Report(new("security", "created", Detail: $"{made.Count} parameters below {folders}"));
+            run.Progress.Report(new("security", "created", Detail: $"{Words.Count(made.Count, "parameter")} below {folders}"));
             if (outcome.Result == StageResult.Unchanged) outcome = outcome with { Result = StageResult.Changed };
         }
 
@@ -97,7 +97,8 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var hasFormed = await cluster.HasFormedAsync(run.Cancellation);
 
         var isWanted = settings.Security == "on";
-        return SecurityChoice.Decide(new(isWanted, settings.Cloud, hasMaterial, hasFormed, !isImageWithoutSecurity));
+        return SecurityChoice.Decide(
+            new(isWanted, settings.Cloud, hasMaterial, hasFormed, !isImageWithoutSecurity) { Path = settings.ParameterPath });
     }
 
     private static async Task<StageOutcome> ChooseHttpsAsync(

@@ -83,7 +83,7 @@ internal sealed record PushToEcrCommand : Command
         if (await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation)) done.Add("SBOM attached");
 
         var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
-        if (released.Count > 0) done.Add($"{released.Count} old images may now expire");
+        if (released.Count > 0) done.Add($"{Words.Count(released.Count, "old image")} may now expire");
 
         var pushed = new PushedImage(uri, built.Tag, digest);
         (string, string)[] facts =

@@ -58,7 +58,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             var running = await ec2.TaggedAsync(settings.ClusterName, TaggedInstances.SlotTag, slots, ["running"], cancellation);
             if (running.Count != slots.Count)
                 throw new StageException(
-                    $"Expected {slots.Count} running instances for {string.Join(", ", slots)}, but found {running.Count}.",
+                    $"Expected {Words.Count(slots.Count, "running instance")} for {string.Join(", ", slots)}, but found {running.Count}.",
                     Advice.Status);
             await ec2.TerminateInstancesAsync(
                 new TerminateInstancesRequest([.. running.Select(instance => instance.InstanceId)]), cancellation);

@@ -47,7 +47,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         Leave();
 
         foreach (var dropped in work.HandledAs(WorkHandling.Drops))
-            outcome = outcome.Warn($"dropped the unfinished {dropped}");
+            outcome = outcome.Warn($"abandoned the unfinished {dropped}");
         foreach (var left in work.HandledAs(WorkHandling.Leaves))
             outcome = outcome.Warn($"{left} is still not finished: {left.Finish}");
         return outcome;
@@ -88,7 +88,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             var meeting = await command.HandleUnfinishedWorkAsync(run, earlier);
             if (meeting == WorkHandling.Waits) throw earlier.MustWait();
             if (meeting == WorkHandling.Drops)
-                outcome = outcome.Warn($"would drop the unfinished {earlier}, {earlier.Origin}");
+                outcome = outcome.Warn($"would abandon the unfinished {earlier}, {earlier.Origin}");
         }
 
         return outcome;

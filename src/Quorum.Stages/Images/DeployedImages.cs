@@ -48,7 +48,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
         if (found.Count > 1)
             throw new StageException(
                 $"The slots have {found.Count} different images or versions, because a roll has not finished.",
-                $"{Advice.Deploy} finishes the roll (or {Advice.Rollback} reverts it), then run this command again");
+                $"finish the roll with {Advice.Deploy}, or revert it with {Advice.Rollback}; then run this command again");
         var (image, version) = found[0];
         return image.Split('@') is [var repository, var digest]
             ? (new PushedImage(repository, "", digest), version)

@@ -24,7 +24,7 @@ internal sealed class ImageUpload(
         {
             throw new StageException(
                 $"{uri}:{built.Tag} was in the registry when BuildImage checked, but is gone now.",
-                "Run BuildImage and PushToEcr again: they rebuild it.");
+                $"To rebuild the image, run {Advice.To("BuildImage PushToEcr")}");
         }
 
         // Docker does not push through Quorum's AWS clients, which track changes, so the change is announced explicitly.
@@ -88,9 +88,9 @@ internal sealed class ImageUpload(
 
             throw new StageException(
                 $"{uri}:{tag} was pushed with digest {digest}, but ECR has {image.ImageDigest} for this tag.",
-                "Run BuildImage and PushToEcr again: they use the existing image.");
+                $"To use the existing image, run {Advice.To("BuildImage PushToEcr")}");
         }
 
-        throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", "Run PushToEcr again.");
+        throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", $"To try again, run {Advice.Again}");
     }
 }

@@ -59,7 +59,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);
 
-        var summary = $"closed after {proxy.Passed} requests";
+        var summary = $"closed after {Words.Count(proxy.Passed, "request")}";
         return StageOutcome.Unchanged(Name, summary, ("Port", $"{port}"), ("User", login?.User ?? "none"));
     }
 

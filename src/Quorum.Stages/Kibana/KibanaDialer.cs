@@ -70,8 +70,16 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         if (network is not null) return await network.ConnectAsync(address, KibanaComponent.Port, cancellation);
 
         var client = new TcpClient();
-        await client.ConnectAsync(address, KibanaComponent.Port, cancellation);
-        return client.GetStream();
+        try
+        {
+            await client.ConnectAsync(address, KibanaComponent.Port, cancellation);
+            return client.GetStream();
+        }
+        catch
+        {
+            client.Dispose();
+            throw;
+        }
     }
 
     // A tunnel is required because RunCommand takes seconds for each request, which is too slow for a browser.

@@ -137,7 +137,8 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
                 $"delete that parameter, then set a new password through the rescue login by running {Advice.ProvisionInfra}\n"
-                    + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite; "
+                    + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite "
+                    + $"--name {login.PasswordParameter} --value file://FILE; "
                     + $"to get a valid password, log in to a node and run elasticsearch-reset-password");
         }
     }

@@ -41,7 +41,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         if (await HasBegunToReleaseAsync())
         {
             await Moved.ReleaseAsync();
-            var released = await ForApplicationsAsync("finished the interrupted last round; the indices it verified now accept writes");
+            var released = await ForApplicationsAsync(
+                "finished the interrupted last round; the indices it verified now accept writes, except those that were to stay read-only");
             return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 

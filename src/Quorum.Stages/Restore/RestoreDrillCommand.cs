@@ -77,7 +77,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
     {
         var what = result.Stream is null ? result.Index : $"{result.Index} of the data stream {result.Stream}";
         var seconds = result.Took.TotalSeconds.ToString("0.0", CultureInfo.InvariantCulture);
-        var found = $"{result.Digest.Count} documents, {result.Proof}";
+        var found = $"{Words.Count(result.Digest.Count, "document")}, {result.Proof}";
         return $"{what} was restored from snapshot {result.Snapshot} in {seconds} s: {found}";
     }
 

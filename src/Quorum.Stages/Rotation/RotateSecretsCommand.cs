@@ -129,7 +129,7 @@ internal sealed record RotateSecretsCommand : Command
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"restart any applications that have a copy of the previous ca-certificate");
+        : outcome.Advising($"if applications have a copy of the previous ca-certificate, restart them");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
@@ -176,5 +176,5 @@ internal sealed record RotateSecretsCommand : Command
         .Warn("the certificates are not renewed yet: running applications trust only the old CA")
         .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
         .Warn($"clients that pin the CA's fingerprint will stop working; for instructions for each client, see {Advice.Docs("clients")}")
-        .Advising($"restart the applications, then {Advice.RotateSecrets.With("--clients-restarted")}");
+        .Advising($"restart the applications, then run {Advice.RotateSecrets.With("--clients-restarted")}");
 }

@@ -60,7 +60,7 @@ internal static class LossAdvice
     private static Remedy RemedyFor(LostParameters lost)
     {
         var keys = LostKey.Among(lost);
-        if (keys.Count > 0) return LostKey.NextSteps(keys);
+        if (keys.Count > 0) return LostKey.NextSteps(keys, lost.Region);
 
         var names = lost.Names;
         var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();

@@ -11,11 +11,13 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
     public static List<LostKey> Among(LostParameters lost) =>
         [.. All(lost.Names).Where(key => lost.OfTasks.Contains(key.Parameter))];
 
-    public static Remedy NextSteps(IReadOnlyList<LostKey> keys)
+    public static Remedy NextSteps(IReadOnlyList<LostKey> keys, string region)
     {
         var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
         var costs = string.Join(", and ", keys.Select(key => key.Cost));
-        return $"if you have a copy, store it again before a task restarts: aws ssm put-parameter --type SecureString\n"
+        var commands = keys.Select(
+            key => $"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}");
+        return $"if you have a copy, store it again before a task restarts: {string.Join(" && ", commands)}\n"
             + $"or create a new key with {replace}; as a result, {costs}";
     }
 

@@ -14,6 +14,7 @@ namespace Quorum.Secrets;
 /// <param name="Existing">The parameters that exist.</param>
 internal sealed record LostParameters(
     SecretNames Names,
+    string Region,
     IReadOnlyList<string> OfTasks,
     IReadOnlyList<string> OfLogins,
     IReadOnlyList<ContainerDefinition> Containers,
@@ -28,8 +29,9 @@ internal sealed record LostParameters(
     public static async Task<LostParameters> FindAsync(StageContext context, CancellationToken cancellation)
     {
         var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
+        var region = context.Settings.Region;
         var containers = await ContainersAsync(context, cancellation);
-        if (containers.Count == 0) return new(names, [], [], [], new HashSet<string>());
+        if (containers.Count == 0) return new(names, region, [], [], [], new HashSet<string>());
 
         var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
         var there = await store.NamesAsync(names.Path, cancellation);
@@ -37,7 +39,7 @@ internal sealed record LostParameters(
         var needed = secrets.Select(NameOf).Where(name => name.StartsWith($"{names.Path}/", StringComparison.Ordinal));
 
         var hasTls = secrets.Exists(secret => secret.Name == TaskSecrets.CertificateVariable);
-        if (!hasTls) return new(names, [.. needed.Except(there)], [], containers, there);
+        if (!hasTls) return new(names, region, [.. needed.Except(there)], [], containers, there);
 
         var halfChanged = await LoginCopies.HalfChangedAsync(context, cancellation);
         IEnumerable<string> ofLogins =
@@ -46,7 +48,7 @@ internal sealed record LostParameters(
             .. await OfRescueLoginAsync(store, names, there, cancellation),
             .. LoginCopies.Missing(names, there, halfChanged).Select(copy => copy.Lost),
         ];
-        return new(names, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there)
+        return new(names, region, [.. needed.Append(names.TlsState).Except(there)], [.. ofLogins], containers, there)
         {
             HalfChanged = halfChanged,
         };
@@ -98,7 +100,7 @@ internal sealed record LostParameters(
         var state = await store.ReadAsync(names.TlsState, cancellation);
         if (state is null) return [];
 
-        var generation = TlsState.Parse(state).Certificates;
+        var generation = TlsState.Parse(state, names.Path).Certificates;
         var password = RescueLogin.PasswordParameter(names, generation);
         var isKnownToNodes = there.Contains(RescueLogin.LineParameter(names, generation));
         return isKnownToNodes && !there.Contains(password) ? [password] : [];

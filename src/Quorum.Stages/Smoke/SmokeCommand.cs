@@ -80,7 +80,11 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
             ? cluster.Connect(await cluster.LoginAsync(ClusterUse.Deploy, run.Cancellation), client.Nodes)
             : null;
 
-        var stage = new SmokeStage(client, run.Context.Clock, writer) { LooksOnce = LeavingSlots.AreIn(cluster.Infra) };
+        var stage = new SmokeStage(client, run.Context.Clock, writer)
+        {
+            LooksOnce = LeavingSlots.AreIn(cluster.Infra),
+            SkipsProbeForDryRun = WriteProbe && !writes,
+        };
         var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
 
         // Start this read while the checks are still looking for a node, so that both requests share one command on the bastion.

@@ -84,6 +84,8 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     /// <summary>For a cluster that is known not to settle by itself.</summary>
     public bool LooksOnce { get; init; }
 
+    internal bool SkipsProbeForDryRun { get; init; }
+
     /// <param name="again">
     /// Updates the expectation before each later attempt, because ECS ends a deployment only some time after its tasks have joined the
     /// cluster.
@@ -119,7 +121,8 @@ public sealed class SmokeStage(ElasticsearchClient client, IClock clock, Elastic
     }
 
     private async Task<Finding> ProbeAsync(SmokeObservation seen, CancellationToken cancellation) =>
-        writer is null ? Finding.Skip("this profile's smoke test is read-only (WriteProbe = false)")
+        SkipsProbeForDryRun ? Finding.Skip("a dry run does not write to the cluster")
+        : writer is null ? Finding.Skip("this profile's smoke test is read-only (WriteProbe = false)")
         : seen.Master.Value is null ? Finding.Skip("there is no elected master to create the test index")
         : await new WriteProbe(writer, clock) { Nodes = seen.Nodes.Value ?? [] }.RunAsync(seen.Zones, cancellation);
 }

@@ -9,9 +9,9 @@ namespace Quorum.Stack;
 internal static class LostData
 {
     public static async Task<List<string>> DescribeAsync(
-        IReadOnlyList<GraphResource> gone, CompleteWithout isCompleteWithout, CancellationToken cancellation)
+        IReadOnlyList<GraphResource> gone, string region, CompleteWithout isCompleteWithout, CancellationToken cancellation)
     {
-        var losses = gone.Select(Of).OfType<string>().ToList();
+        var losses = gone.Select(resource => Of(resource, region)).OfType<string>().ToList();
         var volumes = gone.Where(resource => resource.Type == AwsTypes.Volume);
         var slots = volumes.Select(volume => volume.Tag(TaggedInstances.SlotTag)).OfType<string>().Order(StringComparer.Ordinal).ToList();
         return slots.Count == 0 ? losses : [.. losses, OfSlots(slots, await isCompleteWithout(slots, cancellation))];
@@ -26,13 +26,13 @@ internal static class LostData
     }
 
     /// <returns>Null for a resource that held no data, and for a volume.</returns>
-    private static string? Of(GraphResource gone) => gone.Type switch
+    private static string? Of(GraphResource gone, string region) => gone.Type switch
     {
         AwsTypes.Bucket => $"every backup in {gone.Text("bucket")} is lost, because the bucket was deleted. The new bucket is empty. "
             + $"To take snapshots again, see {Advice.Docs("stack")}",
         AwsTypes.Key => $"the key {gone.Id} is deleted, and a new key cannot decrypt the volumes, snapshots and secrets. "
             + "If the KMS waiting period has not ended, cancel the deletion and then enable the key: "
-            + $"aws kms cancel-key-deletion --key-id {gone.Id}",
+            + LostKey.CommandToKeep(gone.Id, region),
         AwsTypes.LogGroup => $"the logs in {gone.Text("name")} are lost, because the log group was deleted",
         AwsTypes.Zone => $"the DNS names in {gone.Text("name")} are lost, because the hosted zone was deleted. "
             + "The update recreates the records of the running slots. Records and VPCs that others added must be added again manually",

@@ -17,6 +17,13 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
 {
     private const string Permission = "kms:DescribeKey";
 
+    /// <summary>Returns the command that cancels a key's deletion and enables the key, which KMS would leave disabled.</summary>
+    public static string CommandToKeep(string? keyId, string region)
+    {
+        var options = $"--key-id {keyId} --region {region}";
+        return $"aws kms cancel-key-deletion {options} && aws kms enable-key {options}";
+    }
+
     /// <summary>
     /// Finds the cluster's existing key: the key that the stack's volumes use, if its description matches the declared key.
     /// </summary>
@@ -34,11 +41,10 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         if (found.KeyState != KeyState.PendingDeletion) return wanted with { Id = found.KeyId };
         if (volumes.TrueForAll(volume => stack.Settings.Consent.Allows(volume.Name))) return null;
 
-        var options = $"--key-id {found.KeyId} --region {stack.Settings.Region}";
         throw new StageException(
             $"The plan was stopped before anything changed. The key {found.KeyId} is scheduled for deletion, "
                 + "and no other key can decrypt the volumes, snapshots and secrets.",
-            $"keep the key: aws kms cancel-key-deletion {options} && aws kms enable-key {options}\nthen {Advice.Again}");
+            $"keep the key: {CommandToKeep(found.KeyId, stack.Settings.Region)}\nthen {Advice.Again}");
     }
 
     /// <summary>

@@ -255,7 +255,7 @@ public sealed class ProvisionStage(
     {
         // Report data loss immediately. A guard or a failure may stop this run, and the next run may no longer detect the loss.
         var recreated = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
-        var losses = await LostData.DescribeAsync([.. recreated], IsCompleteWithout, cancellation);
+        var losses = await LostData.DescribeAsync([.. recreated], settings.Region, IsCompleteWithout, cancellation);
         if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.NoteRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 

@@ -97,7 +97,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
 
         var outcome = StageOutcome.Changed(
             DestroyStage.Name,
-            $"{deleted.Count} resources deleted, {plan.KeptNames.Count} kept",
+            $"{Words.Count(deleted.Count, "resource")} deleted, {plan.KeptNames.Count} kept",
             ("deleted", $"{deleted.Count}"),
             ("kept", Words.List(plan.KeptNames)));
         return deleted.Count > 0 || hasSecured ? outcome : outcome with { Result = StageResult.Unchanged };

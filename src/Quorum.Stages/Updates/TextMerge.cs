@@ -24,8 +24,8 @@ internal static class TextMerge
             File.WriteAllText(Path.Combine(folder, "before"), last);
             File.WriteAllText(Path.Combine(folder, "yours"), teams);
 
-            // Files such as .gitignore are lists, so keep the lines of both sides. The team's lines come last and take precedence.
-            string[] both = path.StartsWith(".git", StringComparison.Ordinal) ? ["--union"] : [];
+            // These files are lists, so keep the lines of both sides. The team's lines come last and take precedence.
+            string[] both = path is ".gitignore" or ".gitattributes" ? ["--union"] : [];
             var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
 
             // Git's exit code counts the conflicts up to 127. Anything else is a failure.

@@ -36,7 +36,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (IsBehind)
         {
             errors.WriteLine(
-                $"Warning: build.sh and the workflows are from another version of Quorum. Run {update} now.");
+                $"Warning: build.sh and the workflows are from another version of Quorum. To update them, run {update}");
         }
         else if (new CallerWorkflows(root).AreMisplaced)
         {
@@ -79,7 +79,7 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private static StageOutcome WithSteps(StageOutcome outcome, List<string> steps)
     {
-        foreach (var step in steps) outcome = outcome.Advising($"one-time step: {step}");
+        foreach (var step in steps) outcome = outcome.Advising($"one-time step {step}");
         return outcome.Advising($"to read these steps again and see what is new: {Advice.Docs("changelog")}");
     }
 

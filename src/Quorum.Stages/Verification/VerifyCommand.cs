@@ -74,7 +74,7 @@ internal sealed record VerifyCommand : Command
 
         var passed = result.Names(Verdict.Pass).Count();
         if (passed == 0)
-            throw new StageException("Verify could not run any check.", $"run {Advice.ProvisionInfra}, then run Verify again");
+            throw new StageException("Verify could not run any check.", $"run {Advice.ProvisionInfra}, then run {Advice.Verify}");
 
         var skipped = result.Names(Verdict.Skip).Count();
         var summary = skipped == 0 ? $"{passed} conditions are met" : $"{passed} conditions are met, {skipped} not checked";

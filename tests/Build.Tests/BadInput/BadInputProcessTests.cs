@@ -113,8 +113,9 @@ public sealed class BadInputProcessTests
                 (await File.ReadAllTextAsync(copy.At(name))).Replace(
                     "\"Cloud\"", $"\"InfraOptions\": \"{wrong}\",\n\"Cloud\"", StringComparison.Ordinal));
         var environment = new Dictionary<string, string?> { ["INFRA_OPTIONS"] = file ? null : wrong };
+        var shown = file ? """{ "amiId": "newest" }""" : wrong;
 
-        Refused(await copy.RunWithAsync(environment, ["Deploy", "--infra-options", "natGateways=one"]), $"{wrong}: expected an AMI id");
+        Refused(await copy.RunWithAsync(environment, ["Deploy", "--infra-options", "natGateways=one"]), $"{shown}: expected an AMI id");
     }
 
     [Fact]

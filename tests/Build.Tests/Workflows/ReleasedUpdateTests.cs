@@ -155,6 +155,13 @@ public sealed class ReleasedUpdateTests : IDisposable
     }
 
     [Fact]
+    public void Conflict_InTheGitHubFolder_IsNotMergedAsAList()
+    {
+        Assert.False(TextMerge.Merge(".github/dependabot.yml", "a: 1\n", "a: 2\n", "a: 3\n").IsClean);
+        Assert.True(TextMerge.Merge(".gitignore", "a\n", "b\n", "c\n").IsClean);
+    }
+
+    [Fact]
     public void Changelog_OfThisVersion_BeginsWithIt() =>
         Assert.Equal(Present, Regex.Match(Changelog.Packaged.Text, @"(?m)(?<=^## )[0-9.]+").Value);
 
@@ -200,7 +207,7 @@ public sealed class ReleasedUpdateTests : IDisposable
         select ($"team/{file.Key}", file.Value.Replace("{{repository}}", TemplateLock.NoRepository).Replace("{{commit}}", commit));
 
     private static IEnumerable<string> ReleasesIn(IEnumerable<string> steps) => steps
-        .SelectMany(step => Regex.Matches(step, "(?<=^one-time step: for )[0-9.]+"))
+        .SelectMany(step => Regex.Matches(step, "(?<=^one-time step for )[0-9.]+"))
         .Select(release => release.Value)
         .Distinct();
 

@@ -32,7 +32,7 @@ public sealed class UpdateTests : IDisposable
     [Fact]
     public void Update_OfUntouchedFiles_WritesTheCurrentFilesAndClearsTheReminder()
     {
-        Assert.Contains("Run ./build.sh Update", Reminder());
+        Assert.Contains("To update them, run ./build.sh Update", Reminder());
 
         var outcome = _update.Run(dryRun: false);
 

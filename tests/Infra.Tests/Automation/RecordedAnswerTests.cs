@@ -285,7 +285,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         Assert.Contains("?publicAccessBlock", Assert.Single(asked));
         Assert.True(PulumiExport.Read(JsonElement.Parse(pulumi.State)).Graph.OfType(AwsTypes.Bucket).Single().Protect);
 
-        Assert.Equal("1 resources deleted, 0 kept", (await DestroyAsync("es-a1-data", "snapshot-bucket")).Summary);
+        Assert.Equal("1 resource deleted, 0 kept", (await DestroyAsync("es-a1-data", "snapshot-bucket")).Summary);
         Assert.Contains("<Key>a&amp;b</Key><VersionId>1</VersionId></Object><Object><Key>c</Key><VersionId>2<", asked[^2]);
     }
 

@@ -67,6 +67,17 @@ public sealed class RestorePermissionsTests
     }
 
     [Fact]
+    public void Source_ThatMatchesSeveralBuckets_AsksForOneOfThem()
+    {
+        var settings = Second.WithInfraOptions($"restoreFrom={Bucket},quorum-prod-snapshots-000000000000-eu-west-1");
+
+        var failure = Assert.Throws<StageException>(() => new RestoreSource("quorum-prod", settings));
+
+        Assert.Contains("matches several buckets", failure.Message);
+        Assert.DoesNotContain("restoreFrom", failure.WayOut);
+    }
+
+    [Fact]
     public void Source_WithoutPermissions_NamesTheOption() =>
         Assert.Contains("add \"restoreFrom\": [\"", Assert.Throws<StageException>(() => new RestoreSource("quorum", Second)).WayOut);
 }

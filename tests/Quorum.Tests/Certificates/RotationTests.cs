@@ -24,10 +24,9 @@ public sealed class RotationTests
         Assert.All(["/quorum/q/elastic-password", "/quorum/q/tls/1/es-a1/key", "/quorum-ca/q/current"], name =>
             Assert.Equal("SecureString", ssm.Parameters[name].Type.Value));
         // Slots and the bastion cannot read the CA's key.
-        Assert.DoesNotContain(ssm.Parameters, p =>
-            p.Key.StartsWith("/quorum/q/", StringComparison.Ordinal)
-            && p.Value.Value.Contains("CA ", StringComparison.Ordinal)
-            && p.Value.Value.Contains("PRIVATE", StringComparison.Ordinal));
+        var key = ssm.Value("/quorum-ca/q/current")!.Split("PRIVATE KEY-----")[1];
+        var holders = ssm.Parameters.Where(parameter => parameter.Value.Value.Contains(key, StringComparison.Ordinal));
+        Assert.Equal("/quorum-ca/q/current", Assert.Single(holders).Key);
     }
 
     [Fact]

@@ -16,7 +16,7 @@ public sealed class SettingsFileTests : IDisposable
 
     [Theory]
     [InlineData("node.roles: [ data_hot, data_content ]", 1, "without a master")]
-    [InlineData("node:\n  roles:\n    - data", 2, "dedicatedMasters=true")]
+    [InlineData("node:\n  roles:\n    - data", 2, "\"dedicatedMasters\": true")]
     [InlineData("node.roles: []", 1, "without a master")]
     [InlineData("node.roles.0: data", 1, "without a master")]
     [InlineData("node.roles: master, data, voting_only", 1, "without a master")]

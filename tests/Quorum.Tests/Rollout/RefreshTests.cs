@@ -41,7 +41,7 @@ public sealed class RefreshTests
     [Fact]
     public void Stopped_ByThisRoll_SaysWhichInstanceItReplacesAndWhy() =>
         Assert.Equal(
-            "replace the instance of es-a2 (es-a2-0 was launched from version 1 of lt)",
+            "replace the instance of es-a2 (es-a2-0 was launched from version 1 of launch template lt)",
             Decide(Make.Behind(Goal, Stopped)).Explain(Make.Behind(Goal, Stopped), Goal, Make.Quick));
 
     [Fact]
@@ -73,7 +73,8 @@ public sealed class RefreshTests
     public void Plan_NamesWhatIsBehindThenTheOrder()
     {
         var text = RefreshPlan.Of(Make.Behind(Goal, o => On(o, B2, new InstanceView("i-hand", null))), Goal, Make.Quick).ToString();
-        Assert.StartsWith("es-a1: es-a1-0 was launched from version 1 of lt, version 2 is current\n", text, StringComparison.Ordinal);
+        Assert.StartsWith(
+            "es-a1: es-a1-0 was launched from version 1 of launch template lt, version 2 is current\n", text, StringComparison.Ordinal);
         Assert.Contains("skipping instances not started from a launch template: es-b2 (i-hand)\n", text, StringComparison.Ordinal);
         Assert.Contains("  1. canary es-a2\n", text, StringComparison.Ordinal);
         Assert.True(text.IndexOf("restart es-b1", StringComparison.Ordinal) < text.IndexOf("restart es-a1", StringComparison.Ordinal));

@@ -121,5 +121,13 @@ public sealed class ReshapePlanTests
     }
 
     [Fact]
+    public void Plan_ThatRemovesTheHotTier_OnlyAdvisesKeepingIt()
+    {
+        var refusals = new Reshaped("*1:mw *2:h>").Shard("a2 b2", 1, SlotRoles.Hot).Plan().Refusals;
+
+        Assert.Equal("keep a group with the role data_hot", refusals.Single(refusal => refusal.Name == "tier-vanishes").WayOut);
+    }
+
+    [Fact]
     public void Plan_OnlyIngestChanges_IsEmpty() => Assert.True(new Reshaped("*1:md>mdi").Plan().IsEmpty);
 }

@@ -155,7 +155,7 @@ public sealed class RollDriverTests
             After("end", At("read ECS", WithoutInstance)),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; wait 0.5 s 5 times; start "
                 + "es-b1; unmark n1; note Halted es-b1 es-b1 is still waiting for a new instance to replace es-b1-0: no instance is "
-                + "starting or running (launch template: version 2 of lt; time limit 2 s); unlock => Halted instance-late"),
+                + "starting or running (expected version 2 of launch template lt; time limit 2 s); unlock => Halted instance-late"),
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
                 + "every node of the cluster runs a newer version and refuses it: the rollback cannot finish; unlock => Halted old-among-new"),

@@ -144,6 +144,14 @@ public sealed class LostConnectionTests
     }
 
     [Fact]
+    public void Permissions_AreNotBlamedForAnInvalidRequest()
+    {
+        var invalid = new RefusedPortException("too long", new AmazonServiceException { ErrorCode = "ValidationException" });
+
+        Assert.DoesNotContain("permissions", AwsFailures.WayOut(invalid, "ssm:PutParameter"));
+    }
+
+    [Fact]
     public void Permissions_AreOnlyAdvisedWhenTheServiceRefused()
     {
         Assert.Contains("ssm:GetParameter", AwsFailures.WayOut(new RefusedPortException("AccessDeniedException"), "ssm:GetParameter"));

@@ -7,11 +7,11 @@ public sealed class RunEndTests
     private const string Noon = "2027-01-31T12:00:00Z", Evening = "2027-01-31T18:00:00+00:00", NoonInSeconds = "1801396800";
 
     [Theory]
-    [InlineData(NoonInSeconds, null, "the job ends at 12:00")]
-    [InlineData(Noon, Evening, "the job ends at 12:00")]
+    [InlineData(NoonInSeconds, null, "the job times out at 12:00")]
+    [InlineData(Noon, Evening, "the job times out at 12:00")]
     [InlineData(Evening, Noon, "the credentials expire at 12:00")]
     [InlineData(null, Noon, "the credentials expire at 12:00")]
-    [InlineData(Noon, "soon", "the job ends at 12:00")]
+    [InlineData(Noon, "soon", "the job times out at 12:00")]
     public void End_OfAJobWithASession_IsTheEarlierOne(string? job, string? credentials, string said)
     {
         var end = Read(job, credentials)!;

@@ -8,7 +8,7 @@ namespace Quorum.Tests.Running;
 /// <summary>Tests the table of rules for unfinished commands, and checks that the manual has the same table.</summary>
 public sealed class UnfinishedWorkRulesTests
 {
-    private const string Head = "| unfinished | running it again | finished by | dropped by | refused meanwhile |\n";
+    private const string Head = "| unfinished | running it again | finished by | abandoned by | refused meanwhile |\n";
 
     /// <summary>All commands except Deploy, which is checked against the table stage by stage.</summary>
     private static readonly string[] Commands = [.. UnfinishedWorkRules.Table.SelectMany(kind => kind.Commands).Except(["Deploy"])];

@@ -26,7 +26,7 @@ internal static class DeployDays
             ByHand = [("wait", lab => lab.Clock.Delay(new LockPolicy().Expiry, lab.Cancellation))],
             Prints = ["problem: a change is under way\nwhy: .*the latest unfinished command is Deploy", "also: es-a1 stopped"],
         },
-        new("roll-cancelled", "Ctrl+C ends a roll halfway", lab =>
+        new("roll-cancelled", "Ctrl+C interrupts a roll halfway", lab =>
         {
             lab.Configure(Change);
             return lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");

@@ -42,7 +42,7 @@ internal static class InterruptedDays
             Prints =
             [
                 "Nothing was changed, because Rollback is not finished",
-                "would drop the unfinished Rollback",
+                "would abandon the unfinished Rollback",
                 "abandons the unfinished Rollback",
             ],
             Afterwards = lab => RequireGoodRevisionsAsync(lab, "the Rollback"),

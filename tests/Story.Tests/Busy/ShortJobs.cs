@@ -7,7 +7,7 @@ namespace Quorum.Stories.Busy;
 internal sealed class ShortJobs(Lab lab, ulong seed)
 {
     private const int MostJobs = 12;
-    private const string OutOfTime = "Stopped, because the job ends at";
+    private const string OutOfTime = "Stopped, because the job times out at";
 
     /// <summary>
     /// A run reserves <c>Margin</c> to stop cleanly. On the embedded AWS, it restarts a node only if it also has <c>Restart</c> left.

@@ -1,4 +1,5 @@
 using System.Net.Http.Json;
+using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Ssm;
 using Quorum.Secrets;
 using Quorum.Stories.BadDays;
@@ -87,7 +88,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
     private async Task FollowTheNightlyAsync()
     {
         var night = await MustAsync("nightly", "Smoke");
-        var warnings = night.Split('\n').Where(line => line.Contains(" expires on ", StringComparison.Ordinal)).Distinct().ToList();
+        var warnings = night.Split('\n').Where(line => Regex.IsMatch(line, " (expires|ends) on ")).Distinct().ToList();
         if (warnings.Exists(line => line.Contains("restart the applications", StringComparison.Ordinal)))
             await RestartApplicationAsync();
 

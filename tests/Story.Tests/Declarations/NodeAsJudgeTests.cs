@@ -1,6 +1,7 @@
 using Quorum.Declarations.Deploying;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Stories.BadDays.Guards;
 
 namespace Quorum.Stories.Declarations;
 
@@ -173,6 +174,15 @@ public sealed class NodeAsJudgeTests : LabScenario
         Assert.False(await Cluster.CanLogInAsync("bea"));
         Cluster.Put(("users.yml", "amy: {read: [old]}\nzoe: {read: [old]}"));
         Assert.StartsWith("nothing to change", await Cluster.PlanAsync());
+    }
+
+    [Fact]
+    public async Task Plan_WithoutTheSuperusersPassword_ReportsTheSkippedValidation()
+    {
+        Cluster.Put(("index-templates/odd.yml", Unknown));
+        await ParameterLosses.DeleteAsync(Lab, $"{Lab.Settings.ParameterPath}/elastic-password");
+
+        Assert.Contains("not validated by Elasticsearch", await Cluster.PlanAsync());
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Quorum.Stories.Histories;
 /// <summary>Quorum never advises switching to a commit that lacks a deployed change.</summary>
 public sealed class AdvisedCommitTests : LabScenario
 {
-    private const string DryRunFirst = "after checking ./build.sh Deploy --dry-run";
+    private const string DryRunFirst = "./build.sh Deploy --dry-run, and if its plan is what you expect";
 
     internal override Shape Shape => Crew.Start;
 

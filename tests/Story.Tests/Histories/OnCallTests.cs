@@ -64,7 +64,8 @@ public sealed class OnCallTests : LabScenario
         var smoke = await Lab.RunAsync("Smoke");
 
         Assert.Contains("no branch has that commit", smoke.Output);
-        Assert.Contains("to restore it, run after checking ./build.sh Deploy --dry-run, ./build.sh Deploy", smoke.Output);
+        Assert.Contains(
+            "to restore it, run ./build.sh Deploy --dry-run, and if its plan is what you expect, ./build.sh Deploy", smoke.Output);
         await Lab.MustAsync("Deploy");
         await Lab.GetAsync("/_ingest/pipeline/tidy");
     }
@@ -134,7 +135,7 @@ public sealed class OnCallTests : LabScenario
 
         Assert.Matches(@"restart (es-\w1(, )?){3}: to finish the rollback", plan.Output);
         Assert.Contains("the nodes were rolled back", deployment.Output);
-        Assert.DoesNotMatch("(abandons|dropped) the unfinished", deployment.Output);
+        Assert.DoesNotMatch("(abandons|abandoned) the unfinished", deployment.Output);
         Assert.Equal(good, await DigestAsync());
     }
 

@@ -28,7 +28,7 @@ public sealed class MoveInTests : LabScenario
 
         var givenUp = await Lab.MustAsync($"MoveIn --move-give-up delete --confirm {Lab.ClusterName}");
 
-        Assert.Matches("dropped the unfinished MoveIn", givenUp.Output);
+        Assert.Matches("abandoned the unfinished MoveIn", givenUp.Output);
         Assert.DoesNotMatch("MoveIn", (await Lab.MustAsync("Status")).Output);
         Assert.Empty((await Lab.GetAsync("/stock*?expand_wildcards=all")).AsObject());
         Assert.Single((await Lab.GetAsync("/_snapshot")).AsObject());

@@ -112,7 +112,7 @@ public sealed class BusyClusterTests : LabScenario
             var run = await Lab.RunAsync(["Deploy"], job);
 
             var hasRestarted = before.Except(await Lab.TasksAsync()).Any();
-            Assert.Contains("Stopped, because the job ends", run.Output);
+            Assert.Contains("Stopped, because the job times out", run.Output);
             Assert.Equal(hasRestarted, canGoOn);
             seen.Add(hasRestarted);
         }

@@ -167,6 +167,20 @@ public sealed class AdviceTests : LabScenario
     }
 
     [Fact]
+    public async Task Smoke_InADryRun_DoesNotBlameTheProfileForTheSkippedProbe() =>
+        Assert.DoesNotContain("WriteProbe = false", (await Lab.MustAsync("Smoke --dry-run")).Output);
+
+    [Fact]
+    public async Task TlsState_ThatIsDamaged_IsReportedByItsFullName()
+    {
+        var name = $"{Lab.Settings.ParameterPath}/tls/state";
+        using var aws = new AwsClients(Lab.Settings);
+        await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "{}", Overwrite = true }, Lab.Cancellation);
+
+        Assert.Contains($"{name} cannot be read", (await Lab.RunAsync("RenewCertificates")).Output);
+    }
+
+    [Fact]
     public async Task Smoke_SlotThatWasStopped_PassesAfterThePrintedCommands()
     {
         using var aws = new AwsClients(Lab.Settings);

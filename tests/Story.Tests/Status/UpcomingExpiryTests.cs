@@ -17,9 +17,12 @@ public sealed partial class UpcomingExpiryTests : LabScenario
         await Lab.CallCloudAsync(HttpMethod.Delete, $"retirements/{before["es-c1"]}");
 
         var status = await Lab.MustAsync("Status");
-        Assert.Matches($@"due: the instance {before["es-b1"]} of es-b1 expires on .*\n  → ./build.sh RefreshInstances", status.Output);
+        Assert.Matches(
+            $@"due: the instance {before["es-b1"]} of es-b1 has a maintenance event on .*\n  → ./build.sh RefreshInstances",
+            status.Output);
         Assert.Equal(["instance", "version"], (await KindsAsync()).Order());
-        Assert.Contains($"warning: the instance {before["es-b1"]} of es-b1 expires on", (await Lab.MustAsync("Plan")).Output);
+        Assert.Contains(
+            $"warning: the instance {before["es-b1"]} of es-b1 has a maintenance event on", (await Lab.MustAsync("Plan")).Output);
         var dryRun = await Lab.MustAsync("RefreshInstances --dry-run");
         Assert.Contains($"es-b1: {before["es-b1"]} has instance-retirement scheduled", dryRun.Output);
 

@@ -72,7 +72,9 @@ internal sealed class RunCommand(
             catch (Exception e) when ((e as AmazonServiceException ?? e.InnerException) is AmazonServiceException awsError)
             {
                 if (!AwsFailures.IsTransient(awsError))
-                    throw Refused(e == awsError ? $"the command ({call.Document})" : "the lookup of the bastion's instance", awsError);
+                    throw e == awsError
+                        ? Refused($"the command ({call.Document})", awsError)
+                        : Refused("the lookup of the bastion's instance", awsError, service: "AWS");
                 if (!IsThrottling(awsError)) throw NotSent(e.Message);
                 if (tries == ThrottledTries)
                     throw new HttpRequestException(
@@ -87,8 +89,8 @@ internal sealed class RunCommand(
     private static string Throttled(string what) =>
         $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Again}";
 
-    private static StageException Refused(string what, AmazonServiceException e) => new(
-        $"Systems Manager refused {what}: {e.ErrorCode}: {e.Message}",
+    private static StageException Refused(string what, AmazonServiceException e, string service = "Systems Manager") => new(
+        $"{service} refused {what}: {e.ErrorCode}: {e.Message}",
         e is InvalidDocumentException or InvalidParametersException
             ? $"ask an administrator to create or update the cluster's SSM documents with {Advice.ProvisionInfra}"
             : $"log in with a role that has the permissions listed by {Advice.Docs("ssm-access")}; "

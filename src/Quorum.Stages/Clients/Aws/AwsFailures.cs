@@ -16,6 +16,8 @@ internal static class AwsFailures
 
     private static readonly string[] OutOfOrder = ["ServerException", "ServiceUnavailable", "InternalFailure", "InternalServerError"];
 
+    private static readonly string[] InvalidRequest = ["Validation", "InvalidParameter", "InvalidInput", "Malformed"];
+
     /// <summary>
     /// Runs a call and turns its failures into <see cref="TransientPortException"/> or <see cref="RefusedPortException"/>.
     /// </summary>
@@ -75,6 +77,8 @@ internal static class AwsFailures
     /// <param name="rights">The calls that were needed, as a policy names them.</param>
     public static string WayOut(Exception classified, string rights) => classified switch
     {
+        RefusedPortException { InnerException: AmazonServiceException failure } when HasAny(failure.ErrorCode, InvalidRequest) =>
+            "AWS rejected the request as invalid: fix what its message describes and run again; the command continues where it stopped",
         RefusedPortException => $"check the role's permissions ({rights}) and run again: the command continues where it stopped",
         { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
             "AWS limits these calls for the whole account: run again when other tools are less busy; Quorum continues where it stopped",

@@ -42,16 +42,16 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
 
         var cache = new PriceCache(settings.Root, settings.Region);
         var known = cache.Read(clock.Now);
-        var missing = products.Where(product => !known.ContainsKey(product.Usage)).Distinct().ToList();
+        var missing = products.Where(product => !known.ContainsKey(product.CacheKey)).Distinct().ToList();
         if (missing.Count > 0)
         {
             var reason = whyNotQuery ?? await FetchAsync();
             if (reason is not null) return FromTable(settings.Region, reason);
         }
 
-        var oldest = products.Select(product => known[product.Usage].Read).Append(clock.Now).Min();
+        var oldest = products.Select(product => known[product.CacheKey].Read).Append(clock.Now).Min();
         var source = $"AWS's Price List as of {oldest:yyyy-MM-dd}";
-        return new(product => known.GetValueOrDefault(product.Usage)?.Month, settings.Region, source);
+        return new(product => known.GetValueOrDefault(product.CacheKey)?.Month, settings.Region, source);
 
         async Task<string?> FetchAsync()
         {
@@ -74,7 +74,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
             {
                 // WaitAsync enforces the timeout, because the SDK's credential lookup ignores the cancellation token.
                 var month = await list.ReadAsync(product, limit).WaitAsync(limit);
-                known[product.Usage] = new(month, clock.Now);
+                known[product.CacheKey] = new(month, clock.Now);
             }
 
             return null;

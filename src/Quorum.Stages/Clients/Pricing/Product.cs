@@ -76,6 +76,9 @@ internal sealed record Product(
         ["t4g"] = 0.0672m,
     };
 
+    /// <summary>Identifies the product in the price cache. The usage type is not enough, because both load balancers share one.</summary>
+    public string CacheKey => $"{Usage};{Filters}";
+
     /// <summary>Returns the product for an on-demand Linux instance.</summary>
     public static Product Instance(string type)
     {

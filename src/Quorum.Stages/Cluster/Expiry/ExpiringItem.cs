@@ -19,6 +19,9 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     /// <summary>The reason for the expiry, if it is not the item's age.</summary>
     public string? Why { get; init; }
 
+    /// <summary>The words for what happens to the item, before and after its date.</summary>
+    internal (string Future, string Past) Verb { get; init; } = ("expires", "expired");
+
     /// <summary>
     /// Returns the start of the last fraction of a lifetime. A fixed number of days would give too little notice for a long lifetime, and
     /// would cover all of a short one.
@@ -38,8 +41,8 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
         var when = At switch
         {
             null => "does not work",
-            { } at when at <= now => $"expired on {Day(at)}",
-            { } at => $"expires on {Day(at)}",
+            { } at when at <= now => $"{Verb.Past} on {Day(at)}",
+            { } at => $"{Verb.Future} on {Day(at)}",
         };
         return Why is null ? $"{What} {when}" : $"{What} {when} ({Why})";
     }

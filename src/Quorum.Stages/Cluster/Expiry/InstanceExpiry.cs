@@ -10,6 +10,10 @@ internal static class InstanceExpiry
     public static ExpiringItem Of(ScheduledEvent scheduled)
     {
         var what = $"the instance {scheduled.InstanceId} of {scheduled.Slot ?? "the bastion"}";
-        return new("instance", what, scheduled.At, Advice.RefreshInstances) { Why = $"EC2 has scheduled {scheduled.Code}" };
+        return new("instance", what, scheduled.At, Advice.RefreshInstances)
+        {
+            Verb = ("has a maintenance event", "had a maintenance event"),
+            Why = $"EC2 has scheduled {scheduled.Code}",
+        };
     }
 }

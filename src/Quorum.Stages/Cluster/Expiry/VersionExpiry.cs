@@ -22,6 +22,7 @@ internal static class VersionExpiry
         return new("version", $"Elastic's support of Elasticsearch {running}", end, upgrade)
         {
             DueFrom = ExpiringItem.LastPart(Parts, begin, end),
+            Verb = ("ends", "ended"),
         };
     }
 }

@@ -99,5 +99,5 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
 
     /// <summary>Returns the certificate generation that the slots should have, or null if security is disabled.</summary>
     public async Task<TlsState?> ReadTlsAsync(CancellationToken cancellation) =>
-        await _records.ReadAsync(RecordName.TlsState, cancellation) is { } text ? TlsState.Parse(text) : null;
+        await _records.ReadAsync(RecordName.TlsState, cancellation) is { } text ? TlsState.Parse(text, path) : null;
 }

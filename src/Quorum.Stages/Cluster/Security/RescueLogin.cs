@@ -36,7 +36,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         var state = await store.ReadAsync(names.TlsState, cancellation);
         if (state is null) return null;
 
-        var generation = TlsState.Parse(state).Certificates;
+        var generation = TlsState.Parse(state, names.Path).Certificates;
         var parameter = PasswordParameter(generation);
         var password = await store.ReadAsync(parameter, cancellation);
         if (password is null) return null;

@@ -7,6 +7,9 @@ namespace Quorum.Secrets;
 /// <param name="ClusterName">E.g. <c>quorum-local</c>.</param>
 public sealed record SecretNames(string Path, string ClusterName)
 {
+    /// <summary>Replaces the path in a message that is written without knowing the cluster.</summary>
+    internal const string PathPlaceholder = "/quorum/<cluster>";
+
     /// <summary>CAs that clients and nodes trust, PEM: one, or two during a rotation. Not secret, so a plain String.</summary>
     public string TrustedCas => $"{Path}/ca-certificate";
 

@@ -8,7 +8,11 @@ namespace Quorum.Secrets;
 /// <param name="HasMaterial">Certificates were made for this cluster before.</param>
 /// <param name="Formed">The cluster has formed before.</param>
 /// <param name="ImageHasSecurity">False for images for tests on a machine without a registry: they have no x-pack.</param>
-public sealed record SecurityFacts(bool Wanted, CloudKind Cloud, bool HasMaterial, bool Formed, bool ImageHasSecurity);
+public sealed record SecurityFacts(bool Wanted, CloudKind Cloud, bool HasMaterial, bool Formed, bool ImageHasSecurity)
+{
+    /// <summary>The cluster's SSM path, for error messages.</summary>
+    internal string Path { get; init; } = SecretNames.PathPlaceholder;
+}
 
 /// <summary>
 /// Decides whether the cluster has TLS and users, before the first task definition is made. Afterwards the parameter <c>tls/state</c>
@@ -28,7 +32,7 @@ public sealed record SecurityChoice(bool On, string Why)
                 + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
-            "The cluster has formed, but its certificates are gone from SSM (<path>/tls/state).",
+            $"The cluster has formed, but its certificates are gone from SSM ({facts.Path}/tls/state).",
             "restore the SSM parameters, or restore a snapshot into a new cluster; the running nodes would reject new certificates"),
         { Formed: true } => new(
             false,

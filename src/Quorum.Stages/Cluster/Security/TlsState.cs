@@ -75,7 +75,10 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutPreviousCa}" : $"{Trust}";
 
     /// <exception cref="StageException">The parameter cannot be read.</exception>
-    public static TlsState Parse(string text)
+    public static TlsState Parse(string text) => Parse(text, SecretNames.PathPlaceholder);
+
+    /// <param name="path">The cluster's SSM path, for the error message.</param>
+    internal static TlsState Parse(string text, string path)
     {
         try
         {
@@ -86,8 +89,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         catch (JsonException e)
         {
             throw new StageException(
-                $"The SSM parameter <path>/tls/state cannot be read: {e.Message}",
-                """set the parameter to {"trust":1,"certificates":1}, replacing the numbers with the generations under <path>/tls/""",
+                $"The SSM parameter {path}/tls/state cannot be read: {e.Message}",
+                $$"""set the parameter to {"trust":1,"certificates":1}, replacing the numbers with the generations under {{path}}/tls/""",
                 e);
         }
     }

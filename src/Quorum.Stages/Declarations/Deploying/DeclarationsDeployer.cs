@@ -125,7 +125,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var waiting = set.HeldUpBy(
         [
             .. await TryOutAsync(cluster, set, content, cancellation),
-            .. await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation),
+            .. (await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation)).Refusals,
         ]);
 
         var rest = set with { Changes = [.. set.Changes.Except(waiting)] };

@@ -31,7 +31,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum cannot read until the next Deploy");
 
         var set = ChangesThatFit(content);
-        var simulationWarnings = await SimulateAsync(cluster, content, keepsImage, cancellation);
+        var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
+        if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
+
+        var simulationWarnings = await JudgeRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
         return new([.. set.Lines(), .. notCompared], [.. Warnings(content), .. simulationWarnings], set.Acts);
     }
 
@@ -112,11 +115,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
             .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
     }
 
-    /// <summary>Has the cluster validate the changed definitions. A rejection that the deployment may fix is only a warning.</summary>
-    private async Task<IEnumerable<Problem>> SimulateAsync(
-        ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
+    /// <summary>Throws if the cluster rejected a definition. A rejection that the deployment may fix is only a warning.</summary>
+    private async Task<IEnumerable<Problem>> JudgeRefusalsAsync(
+        List<string> refusals, ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
     {
-        var refusals = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
         if (refusals.Count == 0) return [];
 
         var changed = declared.Where(definition => !content.Has(definition));

@@ -8,9 +8,9 @@ namespace Quorum.Declarations.Deploying;
 internal static class DeclarationsSimulation
 {
     /// <summary>
-    /// Returns Elasticsearch's errors for the changed definitions. The check is skipped if the run cannot log in as the superuser.
+    /// Returns Elasticsearch's errors for the changed definitions, and the reason if the check could not be completed.
     /// </summary>
-    public static async Task<List<string>> RefusalsAsync(
+    public static async Task<(List<string> Refusals, string? WhySkipped)> RefusalsAsync(
         ProvisionedCluster cluster,
         ClusterContent content,
         IReadOnlyList<Definition> declared,
@@ -25,8 +25,9 @@ internal static class DeclarationsSimulation
         catch (Exception error) when (error is not OperationCanceledException)
         {
             // A person with read-only access gets a plan without this check.
+            return (refusals, error.Message.ReplaceLineEndings(" "));
         }
 
-        return refusals;
+        return (refusals, null);
     }
 }

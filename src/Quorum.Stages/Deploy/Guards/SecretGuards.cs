@@ -31,7 +31,7 @@ internal static class SecretGuards
             return new(
                 $"The infrastructure was not changed: SSM is missing {Words.List(keys.Select(key => key.Parameter))}, "
                     + "and a new key cannot decrypt data that was encrypted with the lost key.",
-                LostKey.NextSteps(keys));
+                LostKey.NextSteps(keys, loss.Lost.Region));
         }
 
         if (loss.WithoutSigner is []) return null;

@@ -33,9 +33,12 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
         var image = tag == _earlier.Tag ? "the same as before" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
-        var roll = restarts is []
-            ? "no slot restarts\n"
-            : $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that depends on the cluster's state\n";
+        var roll = restarts switch
+        {
+            [] => "no slot restarts\n",
+            [var only] => $"{only.Slot} restarts\n",
+            _ => $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that depends on the cluster's state\n",
+        };
 
         return new(infra, image, infra.RenderComparison(), roll, checkout.Declarations.Since(_earlier.Declared, _earlier.Values))
         {

@@ -17,7 +17,7 @@ internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy
 internal static partial class PipelineSettings
 {
     private static readonly Remedy Roles =
-        "node roles are set by NodeGroups, or by --slots-per-zone and --infra-options dedicatedMasters=true";
+        "node roles are set by NodeGroups, or by SlotsPerZone and \"dedicatedMasters\": true in InfraOptions";
 
     private static readonly Remedy Address = "a node listens on its instance's address in --vpc-cidr";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";

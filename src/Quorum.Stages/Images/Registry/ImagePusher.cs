@@ -40,7 +40,8 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         @"toomanyrequests| 429\b|throttl|rate exceeded| 50[0234]\b|internal server error|bad gateway|service unavailable|timeout"
         + "|EOF|connection reset|broken pipe|connection refused|use of closed|blob upload (unknown|invalid)";
 
-    private static readonly (string, string)[] Known =
+    // This is a property, because the text of a suggested command depends on the current run.
+    private static (string, string)[] Known =>
     [
         (
             "refuses the login",
@@ -49,9 +50,9 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             $"The Docker engine no longer has the image: {Advice.To("BuildImage PushToEcr")}"),
         (
             "registry cannot write",
-            "The disk that holds .nuke/temp/local is full or read-only: free space there, then run PushToEcr again."),
+            $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),
         ("no space left on device", "The disk is full: docker system df, then docker system prune."),
-        ("name unknown|repository.*not exist", "The repository was deleted meanwhile: run PushToEcr again."),
+        ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Again}"),
         (
             "denied|403 Forbidden",
             "Give the credentials ecr:InitiateLayerUpload, UploadLayerPart, CompleteLayerUpload, PutImage and "
@@ -97,7 +98,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             var said = (error as DockerApiException)?.ResponseBody ?? error.Message;
             throw new StageException(
                 $"The push of {repository}:{tag} failed{(attempts > 1 ? $" {attempts} times, the last time with" : "")}: {said.Trim()}",
-                EngineMessages.WayOut(said, Known, "Run PushToEcr again: only the missing layers are sent."),
+                EngineMessages.WayOut(said, Known, $"To send only the missing layers, run {Advice.Again}"),
                 error);
         }
     }

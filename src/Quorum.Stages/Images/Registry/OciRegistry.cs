@@ -156,6 +156,6 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         var said = await answer.Content.ReadAsStringAsync(cancellation);
         throw new StageException(
             $"The request to {what} in repository {repository} failed: {(int)answer.StatusCode} {said.Trim()}",
-            "Run PushToEcr again. If it fails again, check the repository's permissions.");
+            $"Run {Advice.Again}; if it fails again, check the repository's permissions.");
     }
 }

@@ -80,7 +80,7 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
         }
         throw new StageException(
             $"The scan of {repository}@{digest} is still {status.Value} after {Limit.TotalMinutes:0} minutes.",
-            "Run PushToEcr again: the image is already pushed, so the command only waits for the scan.");
+            $"The image is already pushed. To continue waiting for the scan, run {Advice.Again}");
     }
 
     internal static ScanGate For(StageContext context, QuorumSettings settings) =>
@@ -115,7 +115,9 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
                 $"  {finding.Severity} {finding.Name}"
                     + string.Concat(ends[finding.Name].Select(end => $" (its exception expired on {end:yyyy-MM-dd})")));
             throw new StageException(
-                string.Join(Environment.NewLine, [$"{blocking.Count} scan findings of {repository} block the deployment:", .. shown]),
+                string.Join(
+                Environment.NewLine,
+                [$"The deployment is blocked by {Words.Count(blocking.Count, "scan finding")} in {repository}:", .. shown]),
                 $"Use a base image without these findings ({Advice.To("PinBaseImage")}), or add an exception for each finding, "
                     + $"with an expiry date and a reason, in images/{Product}/{ScanException.FileName}.");
         }

@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Input.Settings;
 
 namespace Quorum.Settings;
 
@@ -35,7 +36,7 @@ public sealed record BuildInput(
 
     /// <summary>Adds the location of the invalid value to each problem that a later check found.</summary>
     public InputException Located(InputException refusal) =>
-        new([.. refusal.Problems.Select(problem => problem with { Place = problem.Place ?? PlaceOf(problem) })]);
+        new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? PlaceOf(problem) }))]);
 
     private InputPlace? PlaceOf(InputProblem problem)
     {

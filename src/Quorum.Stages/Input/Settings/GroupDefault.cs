@@ -68,7 +68,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         var hasOwnType = infra.Groups.Any(each => each.Name == group && each.InstanceType is not null);
         if (hasOwnType) return $"NodeGroups.{group}.{InstanceType}";
 
-        return group == NodeGroup.Master ? $"masterInstanceType of {InfraOptions.Parameter}" : "SlotInstanceType";
+        return group == NodeGroup.Master ? $"masterInstanceType in {InfraOptions.Parameter}" : "SlotInstanceType";
     }
 
     // Dedicated masters use SlotInstanceType, unless masterInstanceType overrides it.
@@ -102,7 +102,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         return from given in input.Of(parameter)
                let value = IsOption ? PairIn(given.Text) : given.Text
                where value.Length > 0
-               select new InputProblem(parameter, value, right) { Place = given.Place };
+               select OptionSyntax.AsWritten(new(parameter, value, right) { Place = given.Place });
     }
 
     private string PairIn(string options)

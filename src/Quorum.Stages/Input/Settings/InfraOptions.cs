@@ -14,7 +14,7 @@ public static partial class InfraOptions
     [
         .. InfraConfigKeys.All.Where(key => !key.Option.ByPipeline).Select(OfInfrastructure),
         new("allow", new(typeof(IReadOnlyList<string>)), "names", SetAllow),
-        new("refresh", new(typeof(bool)), "refresh=true or refresh=false", SetRefresh),
+        new("refresh", new(typeof(bool)), "true or false", SetRefresh),
     ];
 
     internal static IEnumerable<string> Keys => All.Select(option => option.Key).Where(key => Setting.OfKey(key) is null);

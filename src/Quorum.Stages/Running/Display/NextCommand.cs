@@ -32,7 +32,7 @@ public static partial class NextCommand
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
         from part in step.Parts
         let text = part.ToString()
-        let isOneCommand = part.Command is not null && !text.StartsWith(DeployedCheckout.DryRunFirst, StringComparison.Ordinal)
+        let isOneCommand = part.Command is not null && !text.Contains(DeployedCheckout.DryRunFirst, StringComparison.Ordinal)
         from piece in isOneCommand ? [(true, text)] : Parts(text)
         select piece;
 

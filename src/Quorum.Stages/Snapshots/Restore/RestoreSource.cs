@@ -145,6 +145,9 @@ public sealed partial class RestoreSource
         var matching = readable.Select(entry => entry.Split('/')[0]).Distinct().Where(IsMeant).Where(MayBeRead).ToList();
         if (matching.Contains(place.Name!)) return place.Name!;
         if (matching.Count == 1) return matching[0];
+        if (matching.Count > 1)
+            throw new StageException(
+                $"{place.Name} matches several buckets: {Words.List(matching)}.", $"replace {place.Name} with the full name of one bucket");
 
         var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
         var (entry, hint) = place.Folder == "" ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)") : (from, "");

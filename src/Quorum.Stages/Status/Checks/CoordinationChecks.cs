@@ -44,7 +44,7 @@ internal static class CoordinationChecks
             (seen, _) => seen.Settings.Judge(LeftoverSettings)),
         new("no-initial-master-nodes",
             "With this setting, a node that loses its volume may form a second cluster. To set the bootstrapped flag "
-                + $"(SSM parameter <path>/bootstrapped) and restart the slot, run {Advice.RollService}",
+                + $"(SSM parameter /quorum/<cluster>/bootstrapped) and restart the slot, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
             "The elected master is overloaded. List its queue with "

@@ -12,7 +12,8 @@ internal static class MembershipChecks
     [
         new("cluster-answers",
             "If the connection is refused or the name does not resolve, set ClusterAccess to ssm when outside the VPC, and check the "
-                + $"bastion ({Advice.Verify}). A certificate error means that the nodes do not use the CA in <path>/ca-certificate, so "
+                + $"bastion ({Advice.Verify}). A certificate error means that the nodes do not use the CA in "
+                + "the SSM parameter /quorum/<cluster>/ca-certificate, so "
                 + $"restore that parameter's earlier version. A 401 means that the password in SSM is wrong, so run {Advice.RotateSecrets}",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",

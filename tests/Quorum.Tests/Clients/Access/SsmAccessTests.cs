@@ -6,6 +6,7 @@ using Quorum.Access;
 using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Rollout;
 using Quorum.Snapshots;
 using Quorum.Tests.Clients.Elasticsearch;
 using Quorum.Tests.Smoke;
@@ -240,6 +241,19 @@ public sealed class SsmAccessTests : IDisposable
         Assert.Contains("throttled: Systems Manager throttles the command", e.Message);
         Assert.True(e is { HadNoEffect: true, IsTemporary: true });
         Assert.Single(node.Requests);
+    }
+
+    [Fact]
+    public async Task BastionLookup_RefusedByEc2_DoesNotBlameSystemsManager()
+    {
+        var refusal = new RefusedPortException("no", Refusal("UnauthorizedOperation"));
+        using var http = new HttpMessageInvoker(new SsmAccess(_ssm, _ => throw refusal, Options, new ManualClock(), _silent.Add));
+        using var node = new ScriptedNode(200, Answers.Root);
+        var client = new ElasticsearchClient(http, [node.Address], Slow, new ManualClock());
+
+        var failure = await Assert.ThrowsAsync<StageException>(() => client.RootAsync(default));
+
+        Assert.StartsWith("AWS refused the lookup", failure.Message);
     }
 
     [Fact]

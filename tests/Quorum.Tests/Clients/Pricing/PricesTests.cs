@@ -172,6 +172,16 @@ public sealed class PricesTests : IDisposable
     }
 
     [Fact]
+    public async Task Products_WithTheSameUsageType_HaveTheirOwnPrices()
+    {
+        await QueryAsync(new(Offer("LoadBalancerUsage", "Hrs", ("0", "1"))), Product.LoadBalancer);
+
+        var prices = await QueryAsync(new(Offer("LoadBalancerUsage", "Hrs", ("0", "2"))), Product.ApplicationBalancer);
+
+        Assert.Equal((730m, 1460m), (prices.Of(Product.LoadBalancer), prices.Of(Product.ApplicationBalancer)));
+    }
+
+    [Fact]
     public void Table_HasEveryInstanceTypeThatIsAccepted_AndNoOther()
     {
         var accepted = InstanceTypes.Instead("")["a type from the families ".Length..]

@@ -45,7 +45,7 @@ internal static class GuardDays
             [
                 ("Kibana", "true"), ("ElasticsearchVersion", "9.5.3"), ("AllowVersions", "time-series-divergence-9.5"),
             ],
-            NeverPrints = ["somebody changed", "there is no data yet"],
+            NeverPrints = ["The cluster refuses the password", "there is no data yet"],
         },
         new("pinned-index", "an index is pinned to one node for a shrink, and somebody deploys", PinAndDeployAsync)
         {
