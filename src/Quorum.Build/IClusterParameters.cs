@@ -17,7 +17,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("AWS region")]
     sealed string? DeployRegion => TryGetValue(() => DeployRegion);
 
-    [Parameter("Allows DeployRegion to be this region, which AWS opened after this version of Quorum was released")]
+    [Parameter("An AWS region that is newer than this version of Quorum; set it so that DeployRegion accepts that region")]
     sealed string? NewRegion => TryGetValue(() => NewRegion);
 
     [Parameter("The 12-digit ID of the AWS account to deploy into; any other account is refused")]
@@ -101,7 +101,7 @@ public interface IClusterParameters : INukeBuild
         + "so the nodes may switch to that CA")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
-    [Parameter("Known problems of an Elasticsearch version that you accept, joined by +; they are recorded in the run's result")]
+    [Parameter("Known problems of the Elasticsearch version to accept, joined by +; accepted problems are recorded in the run's result")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
@@ -110,7 +110,7 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
-    [Parameter("What this run may replace, delete or abandon; use the names from the error message, joined by +, e.g. es-a2-data")]
+    [Parameter("Allows this run to replace, delete or abandon the items that an error message named; join them by +, e.g. es-a2-data")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 

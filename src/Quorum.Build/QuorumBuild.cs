@@ -37,7 +37,7 @@ public abstract class QuorumBuild
             + "and keeps your edits")
         .Executes(() => Session.RunAsync(Session.Commands.Update));
 
-    /// <summary>Writes manually created definitions to <c>cluster/</c>.</summary>
+    /// <summary>Exports definitions that were created manually in Elasticsearch, such as templates, to <c>cluster/</c>.</summary>
     public Target Export => _ => _
         .Description("Writes the cluster's manually created definitions to cluster/, without secrets; never overwrites a file")
         .Executes(() => Session.RunAsync(Session.Commands.Export));
@@ -69,12 +69,12 @@ public abstract class QuorumBuild
         .After<IProvisionInfra>(stack => stack.ProvisionInfra)
         .Executes(() => Session.RunAsync(Session.Commands.Keystore));
 
-    /// <summary>Starts stopped slots, from any checkout.</summary>
+    /// <summary>Starts stopped slots with the deployed configuration, regardless of which commit is checked out.</summary>
     public Target StartSlots => _ => _
         .Description("Starts stopped slots with the deployed configuration; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.StartSlots));
 
-    /// <summary>Restarts nodes, from any checkout.</summary>
+    /// <summary>Restarts nodes with the deployed configuration, regardless of which commit is checked out.</summary>
     public Target Restart => _ => _
         .Description("Does a rolling restart of all nodes, or only --slot-to-restart; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.Restart));
@@ -84,7 +84,7 @@ public abstract class QuorumBuild
         .Description("Recovers from an expired certificate: issues new certificates and restarts the slots at the same time")
         .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
 
-    /// <summary>Renews certificates before they expire, from any checkout.</summary>
+    /// <summary>Renews certificates before they expire, without deploying any change from the checkout.</summary>
     public Target RenewDue => _ => _
         .Description("Renews certificates that expire soon, in a rolling restart; deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.RenewDue));
@@ -102,7 +102,8 @@ public abstract class QuorumBuild
     private static BuildSession Session => QuorumRun.Session;
 
     /// <summary>
-    /// Hides the project file from Nuke. Otherwise Nuke would replace Quorum's schema with its own, in which every value is a string.
+    /// Hides the project file from Nuke. If Nuke finds a project file, it overwrites Quorum's JSON schema of the parameters with a schema
+    /// in which every value is a string.
     /// </summary>
     AbsolutePath? INukeBuild.BuildProjectFile => null;
 

@@ -8,7 +8,9 @@ namespace Quorum.Foundation;
 /// <param name="Argument">A positional argument after the target: a request path or a manual page.</param>
 internal sealed record Advice(string Target, string? Argument = null)
 {
-    /// <summary>The command that started this run. An option that is added to it replaces an existing option of the same name.</summary>
+    /// <summary>
+    /// Suggests repeating this run's command. An option added to the suggestion replaces the run's option of the same name.
+    /// </summary>
     public static readonly Advice Again = new("(again)");
 
     public static readonly Advice Deploy = new(nameof(Deploy));

@@ -11,7 +11,8 @@ internal sealed class Invocation(
     private const string Profile = "--profile", DefaultProfile = "local";
 
     /// <summary>
-    /// List options that advice extends instead of replacing. Dropping an earlier value would bring back the earlier refusal.
+    /// Options for which a suggested command keeps the user's values and appends new ones. Each value overrides a safety check, so that
+    /// check would fail again if the value were dropped.
     /// </summary>
     private static readonly string[] AccumulatingOptions = ["--skip-rules", "--allow"];
 
@@ -23,8 +24,8 @@ internal sealed class Invocation(
     public IReadOnlyList<string> Switches { get; init; } = [];
 
     /// <summary>
-    /// The current run. The build sets it after reading its input, and the test lab sets it for each command line. If it is null, suggested
-    /// commands repeat no options.
+    /// The command line of the current run. The build sets it after reading its input, and tests set it for each command that they run. If
+    /// it is null, suggested commands do not include the run's options.
     /// </summary>
     public static Invocation? Current
     {
@@ -33,8 +34,8 @@ internal sealed class Invocation(
     }
 
     /// <summary>
-    /// The deployed commits, set when the user's checkout may differ from them. Advice to deploy then starts with a git switch to the
-    /// deployed commit, so that it repairs the cluster without introducing changes.
+    /// The commits from which the cluster was deployed. Set only if the user's checkout may differ from them. A suggested deployment is
+    /// then preceded by <c>git switch</c> to the deployed commit, so that a repair does not also deploy unrelated changes.
     /// </summary>
     public DeployedCheckout? Deployed { get; set; }
 

@@ -8,7 +8,7 @@ namespace Quorum.Foundation;
 /// </summary>
 internal static class JsonFormats
 {
-    /// <summary>Refuses a missing or null member. It reads names in any case, and writes them in camel case.</summary>
+    /// <summary>Options that reject a missing or null JSON property. Names are read case-insensitively and written in camel case.</summary>
     public static JsonSerializerOptions Strict { get; } = new(JsonSerializerDefaults.Web)
     {
         RespectNullableAnnotations = true,

@@ -1,6 +1,6 @@
 namespace Quorum.Foundation;
 
-/// <summary>Writes the value of an option as a profile has it, so that a person can paste it there.</summary>
+/// <summary>Formats an option's value as JSON, so that a user can paste it into a profile.</summary>
 internal static class OptionText
 {
     /// <summary>Returns a JSON array of names, such as <c>["a", "b"]</c>.</summary>

@@ -36,7 +36,7 @@ internal sealed class Remedy : IReadOnlyList<string>
     public static implicit operator Remedy(string text) => new(text.Split('\n').Select(RemedyStep.Empty.Append));
 
     /// <summary>
-    /// Converts a list of steps from the public API to a remedy. An ordinary list of strings gives steps with text but no commands.
+    /// Converts a list of steps from the public API to a remedy. Plain strings become text-only steps: commands in them are not recognized.
     /// </summary>
     public static Remedy Of(IReadOnlyList<string> steps) =>
         steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));

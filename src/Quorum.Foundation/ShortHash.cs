@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Quorum.Foundation;
 
-/// <summary>A short hash for detecting changed content, for records that have little space.</summary>
+/// <summary>A short hash for detecting changed content. It is used where storage space is limited.</summary>
 internal static class ShortHash
 {
     private const int Bytes = 8;

@@ -33,8 +33,8 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
         polls => first * Math.Min(Math.Pow(Growth, polls - 1), longest / first);
 
     /// <summary>
-    /// Records the current state of a long operation, such as a snapshot. From then on, the timeout restarts whenever the state changes,
-    /// and the wait also stops before the run's deadline.
+    /// Records the progress of a long operation, such as a snapshot. After the first call, the timeout restarts whenever the progress
+    /// changes. Because the wait can then last indefinitely, it also checks the deadline of the entire run.
     /// </summary>
     /// <returns>True if the state has changed since the previous call.</returns>
     public bool NoteWork(object state)

@@ -3,12 +3,12 @@ namespace Quorum.Foundation;
 /// <summary>Writes numbers, sizes and lists the same way in every message.</summary>
 internal static class Words
 {
-    /// <summary>Returns <c>1 set</c> or <c>4 sets</c>.</summary>
+    /// <summary>Formats a number with a singular or plural noun, such as <c>1 slot</c> or <c>4 slots</c>.</summary>
     /// <param name="many">The plural, if it is not formed by adding an s.</param>
     public static string Count(long number, string one, string? many = null) =>
         number == 1 ? $"1 {one}" : $"{number} {many ?? one + "s"}";
 
-    /// <summary>Returns <c>a, b and 3 more</c>.</summary>
+    /// <summary>Joins names with commas, and shortens a long list, as in <c>a, b and 3 more</c>.</summary>
     /// <param name="most">The maximum number of names to show.</param>
     /// <param name="none">The text to return for an empty list.</param>
     public static string List(IEnumerable<string> names, int most = int.MaxValue, string none = "")

@@ -14,7 +14,7 @@ internal static class BuildMembers
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.NonPublic
         | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    /// <summary>Parameters that Nuke looks up by name and that no member declares.</summary>
+    /// <summary>Parameters that Nuke looks up by name, although no field or property of the build declares them.</summary>
     private static readonly BuildParameter[] Undeclared =
     [
         new("Strict", ParameterKind.Switch) { OfEngine = true },
@@ -37,7 +37,7 @@ internal static class BuildMembers
 
         var targets = members.OfType<PropertyInfo>()
             .Where(property => property.PropertyType == typeof(Target))
-            // An explicit implementation is named IPlan.Plan.
+            // Drop the interface prefix from the name of an explicit interface implementation, such as IPlan.Plan.
             .Select(property => property.Name.Split('.')[^1])
             .Distinct();
         var parameters = members.Where(IsParameter)
@@ -111,7 +111,7 @@ internal static class BuildMembers
         }
         catch (Exception)
         {
-            // A converter may throw anything, and its message may quote a secret.
+            // Ignore the exception. A type converter can throw any type of exception, and the message may contain a secret.
             return false;
         }
     }

@@ -71,14 +71,14 @@ internal static class EngineInput
     }
 
     /// <summary>
-    /// Hides a target from Nuke by replacing the cached delegate that Nuke uses to find targets. This method may fail silently. In that
-    /// case Nuke refuses the build and asks the team to make its target public.
+    /// Hides a target from Nuke by replacing the cached delegate that Nuke uses to find targets. If the replacement fails, this method
+    /// reports nothing. Nuke then sees a name conflict with the team's private target, and asks the team to make that target public.
     /// </summary>
     public static void HideTarget(PropertyInfo target)
     {
         var factory = typeof(NukeBuild).Assembly.GetType("Nuke.Common.Execution.ExecutableTargetFactory");
 
-        // The first search fills the cache.
+        // Make Nuke search for targets once, so that the cached delegate exists and can be replaced.
         factory?.GetMethod("GetTargetProperties", Any, [typeof(Type)])?.Invoke(null, [typeof(object)]);
         var caches = factory?.GetNestedTypes(Any).SelectMany(type => type.GetFields(Any));
         var cache = caches?.FirstOrDefault(field => field.IsStatic && field.FieldType == typeof(Func<MemberInfo, bool>));
@@ -124,7 +124,7 @@ internal static class EngineInput
     {
         var passwords = new Dictionary<string, string>();
 
-        // Secrets come last, because prompting for their password initializes Nuke.
+        // Set encrypted values last. Prompting for their password initializes Nuke, so the other values must already be set.
         foreach (var value in values.Where(value => value.Items.Count > 0).OrderBy(value => value.IsEncrypted))
         {
             var words = Words(value).Select(word => Resolved(value, word));
@@ -142,8 +142,8 @@ internal static class EngineInput
     }
 
     /// <summary>
-    /// Converts a command-line value back to arguments for Nuke. Passing it only as a variable is not enough: only an argument can express
-    /// "skip all", and <c>--continue</c> compares the arguments of two runs.
+    /// Converts a parsed command-line value back to arguments for Nuke. An environment variable is not enough, for two reasons: it cannot
+    /// express a bare <c>--skip</c>, and <c>--continue</c> compares the arguments of two runs.
     /// </summary>
     private static IEnumerable<string> Arguments(GivenValue value)
     {
@@ -183,7 +183,7 @@ internal static class EngineInput
     private static FieldInfo Field(Type? type, string name) => type?.GetField(name, Any) ?? throw Lacks(name);
 
     private static StageException Lacks(string name) => new(
-        $"Nuke.Common {typeof(NukeBuild).Assembly.GetName().Version} has no {name}, "
+        $"Nuke.Common {typeof(NukeBuild).Assembly.GetName().Version} has no internal type or member named {name}, "
             + "so Quorum cannot pass the parameters to Nuke.",
         "use a version of Nuke.Common from 8.0 to 10.1");
 }

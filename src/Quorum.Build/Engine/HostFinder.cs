@@ -62,7 +62,9 @@ internal sealed class HostFinder : TypeConverter
         return belongsToHost && getter.Invoke(null, null) is true;
     }
 
-    /// <summary>Ranks a build server first, then an IDE. The plain terminal is last, because it always matches.</summary>
+    /// <summary>
+    /// Returns a host type's priority in detection: CI servers first, then IDEs, then the terminal, which always matches.
+    /// </summary>
     private static int Rank(Type host)
     {
         if (host == typeof(Terminal)) return 2;

@@ -3,8 +3,8 @@ using System.Runtime;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Speeds up short runs, which spend most of their time in JIT compilation. The runtime records which methods a target needed, and on the
-/// next run precompiles them on another core. Precompiling starts before the input is read, while that core is idle.
+/// Speeds up short runs, which spend most of their time in JIT compilation. The runtime records which methods a target needed. The next run
+/// precompiles those methods on an idle CPU core, starting before the input is read.
 /// </summary>
 internal static class JitProfile
 {
@@ -26,7 +26,7 @@ internal static class JitProfile
         ProfileOptimization.SetProfileRoot(folder);
         ProfileOptimization.StartProfile(Path.GetFileName(own));
 
-        // The runtime has already read the copy. Delete it now, so that a killed run leaves no file behind.
+        // The runtime has already read this run's copy of the JIT profile. Delete the copy now, so that a killed run leaves no file behind.
         if (File.Exists(own)) IfPossible(() => File.Delete(own));
 
         AppDomain.CurrentDomain.ProcessExit += (_, _) => IfPossible(() => Finish(own, shared));
@@ -53,7 +53,7 @@ internal static class JitProfile
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            // The run works without the profile, only slower.
+            // Ignore the error. Without the JIT profile, the run is only slower.
         }
     }
 }

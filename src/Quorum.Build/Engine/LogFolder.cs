@@ -11,7 +11,7 @@ internal static class LogFolder
 {
     private const int MaxConcurrentRuns = 50;
 
-    // The open file claims the folder, so it stays open until the process ends.
+    // An open file marks the log folder as in use, so the file stays open until the process exits.
     private static FileStream? _claim;
 
     /// <summary>

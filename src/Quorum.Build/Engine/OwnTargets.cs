@@ -11,8 +11,8 @@ internal static class OwnTargets
     private const BindingFlags OfInstances = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
     /// <summary>
-    /// Hides Quorum's <c>Shipper</c> target if the team has its own. Nuke refuses a build in which a private target has the same name as an
-    /// interface's target. Quorum's target must stay in its interface, because other teams refer to it there.
+    /// Hides Quorum's <c>Shipper</c> target if the team has its own. Nuke would otherwise refuse the build, because a private target must
+    /// not share a name with an interface's target. Moving Quorum's target out of its interface would break builds that refer to it there.
     /// </summary>
     public static void PreferOwnShipper(Type build)
     {

@@ -22,7 +22,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     private static BuildSession? _session;
 
     public static BuildSession Session =>
-        _session ?? throw new InvalidOperationException("The settings are read before the first target runs.");
+        _session ?? throw new InvalidOperationException("The settings are not available yet. They are read before the first target runs.");
 
     /// <summary>Runs this extension after Nuke has handled --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
     public float Priority => -1000;
@@ -74,7 +74,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         }
     }
 
-    // Set the exit code here, because Nuke has already chosen it by the time the build finishes.
+    // Set the exit code as soon as a target fails. OnBuildFinished is too late, because Nuke has chosen the exit code by then.
     public void OnTargetFailed(ExecutableTarget target) => build.ExitCode = _session?.ExitCode ?? build.ExitCode;
 
     public void OnBuildFinished() => _session?.Finish(
@@ -108,7 +108,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
     private static void PrepareProcess()
     {
-        // build.sh sets this too, but an IDE and dotnet run do not go through it.
+        // build.sh also disables Nuke's telemetry, but an IDE and dotnet run do not use build.sh.
         Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
 
         // The tool wrappers of Nuke 8 copy their settings with BinaryFormatter.
@@ -118,7 +118,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         Reporting.Terminal.TellEngine(Console.IsOutputRedirected);
         LoopbackBypass.Install();
 
-        // Secrets are redacted here and nowhere else, because everything on the console goes through these writers.
+        // Redact secrets in the console's output and error writers, because all console output passes through them.
         SecretVariables.Register(Redaction.Shared);
         Console.SetOut(new RedactingWriter(RunnerSafeWriter.InActions(Console.Out), Redaction.Shared));
         Console.SetError(new RedactingWriter(RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));

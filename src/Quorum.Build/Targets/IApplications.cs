@@ -6,12 +6,12 @@ namespace Quorum.Build;
 /// <summary>Logins for applications, shippers and people.</summary>
 public interface IApplications : ISmokeTestCluster
 {
-    [Parameter("Application: the application's name; e.g. shop, which may then use the indices shop and shop-*")]
+    [Parameter("Application: the application's name; for example, an application named shop may use the indices shop and shop-*")]
     sealed string? ApplicationName => TryGetValue(() => ApplicationName);
 
     [Parameter(
-        "Application: the login's permissions, 'narrow' or 'rollover' (also allows index rollover); "
-        + "by default, a new login is narrow and an existing login keeps its permissions")]
+        "Application: whether the login may roll over its indices ('rollover') or not ('narrow'); "
+        + "by default, a new login is 'narrow' and an existing login keeps its permissions")]
     sealed string? ApplicationRights => TryGetValue(() => ApplicationRights);
 
     [Parameter("Reader: the person's name, e.g. ann")]

@@ -5,7 +5,9 @@ namespace Quorum.Build;
 /// <summary>Breaks a part of a live cluster on purpose, to prove that it recovers.</summary>
 public interface IDrill : ILocalCloud
 {
-    [Parameter("Drill: what to break: node, instance, zone, pause, disk or cut")]
+    [Parameter(
+        "Drill: the failure to cause: 'node', 'instance', 'zone', 'pause' (suspends a node), 'disk' (fills a disk) "
+        + "or 'cut' (drops a node's transport traffic)")]
     sealed string? DrillKind => TryGetValue(() => DrillKind);
 
     [Parameter("Drill: the slot to break, or the zone for a zone drill; by default, Quorum chooses one")]

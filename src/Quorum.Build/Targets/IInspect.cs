@@ -12,7 +12,7 @@ public interface IPlan
     Target Plan { get; }
 }
 
-/// <summary>Shows the cluster and the plan.</summary>
+/// <summary>The targets that inspect a cluster: Plan, Status, Logs and Curl.</summary>
 public interface IInspect : ILocalCloud, IPlan
 {
     [Parameter("Status: refreshes the screen every two seconds, until Ctrl+C")]

@@ -25,7 +25,7 @@ public interface IRecover : ILocalCloud
     sealed string? RestorePrefix => TryGetValue(() => RestorePrefix);
 
     [Parameter(
-        "RestoreData: where the snapshots are; one of another cluster's name, BUCKET/FOLDER/@REGION, "
+        "RestoreData: the source of the snapshots, which is another cluster's name, BUCKET/FOLDER/@REGION, "
         + "a folder in this cluster's bucket (e.g. moved/), or 'backup' for the backupBucket")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
 

@@ -2,7 +2,7 @@ using Nuke.Common;
 
 namespace Quorum.Build;
 
-/// <summary>Tests the cluster. Each check has a name, its evidence and a remedy.</summary>
+/// <summary>Runs the smoke test. Each check reports its name, what it observed, and how to fix a failure.</summary>
 public interface ISmokeTestCluster : IRollService
 {
     Target SmokeTestCluster => _ => _

@@ -6,8 +6,8 @@ using static Quorum.Infra.Components.Policy;
 namespace Quorum.Infra.Alarms;
 
 /// <summary>
-/// The SNS topic that emails alarms to <see cref="InfraConfig.AlarmEmails"/>. The topic is not encrypted: CloudWatch cannot use the
-/// AWS-managed key, and with the cluster's own key, disabling that key would also silence all alarms.
+/// The SNS topic that emails alarms to <see cref="InfraConfig.AlarmEmails"/>. The topic is not encrypted. CloudWatch cannot publish to a
+/// topic that uses the AWS-managed key. If the topic used the cluster's KMS key, disabling that key would silence all alarms.
 /// </summary>
 internal sealed class AlarmTopic : Part
 {
@@ -49,7 +49,7 @@ internal sealed class AlarmTopic : Part
         Allow("OnlyTheTestAlarm", "cloudwatch:DescribeAlarmHistory SetAlarmState",
             [config.Arn("cloudwatch", $"alarm:{Observability.TestAlarmName(config)}")]));
 
-    /// <summary>Returns the permissions that the nightly role needs to detect that a recipient has unsubscribed.</summary>
+    /// <summary>Returns the permissions that the nightly smoke test's IAM role needs to detect that a recipient has unsubscribed.</summary>
     public static Statement[] NightlyPermissions(InfraConfig config) => When(config.AlarmEmails.Count > 0,
         Allow("WhoGetsTheAlarms", "sns:ListSubscriptionsByTopic", [Arn(config)]));
 

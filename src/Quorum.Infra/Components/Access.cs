@@ -37,8 +37,8 @@ public sealed class Access : Part
         List<Output<Statement[]>> allPermissions = [instancePermissions, executionPermissions, taskPermissions];
         if (config.Bastion) allPermissions.Add(bastionPermissions);
 
-        // The boundary policy has room for only one statement that writes S3 objects, so that statement covers both the snapshot bucket and
-        // the backup bucket.
+        // IAM's size limit leaves room for only one S3 write statement in the permissions boundary. That statement therefore covers both
+        // the snapshot bucket and the backup bucket.
         if (config.BackupBucket != "")
             allPermissions.Add(snapshots.Bucket.Arn.Apply(arn => new[] { BackupPermissions.Writing($"{arn}/*") }));
         var boundary = Boundary("boundary", "At most what the cluster's roles do together", allPermissions);
@@ -95,7 +95,7 @@ public sealed class Access : Part
     }
 
     /// <summary>
-    /// Returns the ARN of the permissions boundary, or null if the option is "off". Creates the policy if the option is "own".
+    /// Returns the ARN of the permissions boundary, or null if permissionsBoundary is "off". If it is "own", also creates the policy.
     /// </summary>
     private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> permissions)
     {

@@ -8,11 +8,11 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The root component. It holds everything on AWS except the ECS services and task definitions, which the rollout owns.
+/// The root Pulumi component. It contains all AWS resources except the ECS services and task definitions, which RollService manages.
 /// </summary>
 public sealed class Cluster : ComponentResource
 {
-    /// <param name="amis">The AMI id of each architecture. The key is true for ARM.</param>
+    /// <param name="amis">The AMI ID for each architecture. The dictionary key is true for ARM and false for x86.</param>
     private Cluster(
         InfraConfig config,
         IReadOnlyDictionary<bool, string> amis,
@@ -115,7 +115,7 @@ public sealed class Cluster : ComponentResource
         var missing = config.Zones.Except(available).ToArray();
         if (missing.Length == 0) return [];
 
-        var reason = $"{string.Join(", ", missing)} is not available to this account; "
+        var reason = $"zone {string.Join(", ", missing)} is not available to this account; "
             + $"the available zones are {string.Join(", ", available)}";
         return [new("zoneLetters", string.Join(',', config.ZoneLetters), reason)];
     }

@@ -11,7 +11,7 @@ internal static class DashboardBody
     public static string Of(
         InfraConfig config, IEnumerable<(string Metric, string Statistic, string Dimensions)> graphs)
     {
-        // Each operation on a shard is one sample, and its value is the time it took. See put_work in report.sh.
+        // Each search or indexing operation on a shard is one metric sample, whose value is the duration. See put_work in report.sh.
         (string Title, string Expression)[] shown =
         [
             ("Shard searches a second", $"{Search("Cluster", "SearchTime", "SampleCount")} / {Period}"),

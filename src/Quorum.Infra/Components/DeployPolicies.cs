@@ -114,12 +114,12 @@ internal static class DeployPolicies
         ReadsConsoles(config),
         Allow("WhetherAVolumeIsImpaired", "ec2:DescribeVolumeStatus", ["*"]),
         Allow("WhetherSomebodyOpenedAPort", "ec2:DescribeSecurityGroupRules", ["*"]),
-        // The nightly role queries the cluster as the smoke user. It cannot read the nodes' keys, or the passwords of the superuser and the
-        // deploy user.
+        // The nightly workflow's IAM role logs in to Elasticsearch as the smoke test's user. The role cannot read the nodes' private keys,
+        // or the passwords of the superuser and the deploy user.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
-        // Deny decryption explicitly. GetParametersByPath is needed to list parameter versions, but it can also decrypt the values, and the
-        // AWS-managed key lets any caller decrypt.
+        // Plan needs GetParametersByPath to list the versions of secure settings. That action can also return decrypted values, and the
+        // AWS-managed key lets any caller decrypt. Decryption must therefore be denied explicitly.
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
@@ -156,8 +156,8 @@ internal static class DeployPolicies
     }
 
     /// <summary>
-    /// Returns the permissions to describe resources and to query the private cluster. Queries use an SSM document that can log in only as
-    /// the smoke user.
+    /// Returns the permissions to describe resources and to query the private cluster. Queries use an SSM document that can log in to
+    /// Elasticsearch only as the smoke test's user.
     /// </summary>
     private static Statement[] Read(InfraConfig config) =>
     [
@@ -193,15 +193,16 @@ internal static class DeployPolicies
             [config.Arn("ec2", "instance/*")], NoShell,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringLike", "ssm:resourceTag/quorum:slot", ["es-*"])),
-        // Match a role's own sessions by tag, because the tag begins with aws:userid and the session ID does not.
+        // Limit the role to its own SSM sessions. The condition compares a session tag with aws:userid, because the session ID does not
+        // begin with that value.
         Allow("ItsOwnSessions", "ssm:ResumeSession TerminateSession", [config.Arn("ssm", "session/*")],
             ("StringLike", "ssm:resourceTag/aws:ssmmessages:session-id", ["${aws:userid}*"])),
         Allow("AChannelNeedsItsSessionsToken", "ssmmessages:OpenDataChannel", [config.Arn("ssm", "session/*")]),
     ];
 
     /// <summary>
-    /// A condition that forbids shell sessions. A session without a document opens a shell, and without this condition AWS may start it
-    /// without checking any document permission.
+    /// An IAM condition that forbids shell sessions. StartSession opens a shell if the caller specifies no document. This condition makes
+    /// AWS check the caller's permission for the default shell document, which AWS may otherwise skip.
     /// </summary>
     private static (string, string, string[]) NoShell => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
 

@@ -32,7 +32,7 @@ public sealed class Discovery : Part
     public Discovery(InfraConfig config, Network network, Firewall firewall, Resource parent)
         : base("Discovery", "discovery", config, parent)
     {
-        // Other teams may associate their VPCs with the hosted zone, and Pulumi would otherwise remove those associations.
+        // Ignore changes to the hosted zone's VPCs, so that Pulumi does not remove VPCs that other teams have associated with it.
         var options = Kept;
         if (!config.Moving.Contains(ZoneName)) options.IgnoreChanges.Add("vpcs");
 
@@ -83,8 +83,8 @@ public sealed class Discovery : Part
     }
 
     /// <summary>
-    /// Stores the masters in parameters that a task reads when it starts. If they were in the task definition, a change
-    /// of masters would restart every slot.
+    /// Stores the lists of master-eligible nodes in SSM parameters, which a task reads when it starts. If the lists were in the task
+    /// definition, changing them would restart every slot.
     /// </summary>
     private void AddMasterLists()
     {
@@ -103,7 +103,7 @@ public sealed class Discovery : Part
         {
             Name = $"{Config.ParameterPath}/{name}",
             Type = "StringList",
-            // Pulumi would treat Value as a secret, and these names are not secret.
+            // Use InsecureValue, because Pulumi treats Value as a secret and the masters' names are not secret.
             InsecureValue = string.Join(',', items),
             Description = description,
             Tags = Tags($"parameter-{name}"),
@@ -129,9 +129,9 @@ public sealed class Discovery : Part
             LoadBalancerType = "network",
             Subnets = network.AllPrivateSubnets.Select(subnet => subnet.Id).Concat(notLeftYet).ToArray(),
             SecurityGroups = firewall.Balancer!.Id,
-            // Clients of the endpoint service connect from addresses that our security group rules do not list.
+            // Exempt PrivateLink traffic from the inbound rules, because the rules do not list the addresses of PrivateLink clients.
             EnforceSecurityGroupInboundRulesOnPrivateLinkTraffic = isShared ? (Input<string>)"off" : null,
-            // Keeps serving clients in a zone while its only data slot restarts.
+            // Cross-zone load balancing keeps serving a zone's clients while that zone's only data slot restarts.
             EnableCrossZoneLoadBalancing = true,
             EnableDeletionProtection = false,
             Tags = Tags("balancer"),
@@ -150,15 +150,16 @@ public sealed class Discovery : Part
             DeregistrationDelay = DeregistrationSeconds,
             HealthCheck = new TargetGroupHealthCheckArgs
             {
-                // Elasticsearch closes the readiness port some time before a roll stops the node, so the load balancer stops sending it
-                // connections in time. If no master is elected, all nodes close the port, and the load balancer fails open.
+                // The health check uses Elasticsearch's readiness port. The port closes before a roll stops the node, which gives the load
+                // balancer time to stop using the node. If no master is elected, all nodes close the port, and the load balancer fails
+                // open.
                 Protocol = "TCP",
                 Port = $"{Firewall.ReadinessPort}",
                 Interval = HealthSeconds,
                 HealthyThreshold = HealthCount,
                 UnhealthyThreshold = HealthCount,
             },
-            // An open connection stays open until the node itself closes it.
+            // Keep existing connections to an unhealthy target open until the node itself closes them.
             TargetHealthStates = new TargetGroupTargetHealthStateArgs
             {
                 EnableUnhealthyConnectionTermination = false,

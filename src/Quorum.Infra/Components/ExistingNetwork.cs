@@ -13,8 +13,8 @@ internal sealed class ExistingNetwork
     public List<string> Blocks { get; } = [];
 
     /// <summary>
-    /// The AWS services for which the VPC already has another owner's endpoint with private DNS. A VPC can have only one such endpoint per
-    /// service.
+    /// The AWS services that already have an endpoint with private DNS in the VPC, created outside this stack. A VPC can have only one such
+    /// endpoint per service.
     /// </summary>
     public List<string> Served { get; } = [];
 
@@ -47,7 +47,7 @@ internal sealed class ExistingNetwork
         }
     }
 
-    /// <summary>Fills <see cref="Blocks"/> and <see cref="Served"/>, and returns the unmet expectations.</summary>
+    /// <summary>Reads the VPC's CIDR blocks and existing endpoints, and returns the requirements that the VPC does not meet.</summary>
     private async Task<List<string>> InspectVpcAsync(InfraConfig config)
     {
         var vpc = await GetVpc.InvokeAsync(new() { Id = config.VpcId });
@@ -65,7 +65,7 @@ internal sealed class ExistingNetwork
             ["a VPC with enableDnsSupport and enableDnsHostnames, which are needed to resolve the nodes' private DNS names"];
     }
 
-    /// <summary>Returns the expectations that the subnet does not meet.</summary>
+    /// <summary>Returns the requirements that the subnet does not meet.</summary>
     private static async Task<List<string>> InspectSubnetAsync(InfraConfig config, string id, int zoneIndex)
     {
         var subnet = await GetSubnet.InvokeAsync(new() { Id = id });

@@ -132,7 +132,7 @@ public sealed class Firewall : Part
 
     private SecurityGroup Group(string name, string description) => new($"sg-{name}", new()
     {
-        // A group's name may not begin with "sg-".
+        // AWS does not allow a security group's name to begin with "sg-".
         Name = $"{Config.ClusterName}-{name}",
         VpcId = network.Vpc.Id,
         Description = description,

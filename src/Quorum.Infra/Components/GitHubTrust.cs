@@ -6,8 +6,8 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Lets GitHub's workflows use AWS without stored keys. One environment of one repository may assume the deploy role.
-/// The nightly smoke test has a role that changes nothing.
+/// Lets GitHub workflows use AWS without stored keys. Only one GitHub environment of one repository may assume the deploy role. The nightly
+/// smoke test uses a separate, read-only IAM role.
 /// </summary>
 /// <remarks>
 /// The trust policy accepts both forms of GitHub's subject claim: the immutable form with owner and repository IDs, and the name-only form
@@ -90,8 +90,8 @@ public sealed class GitHubTrust : Part
         [
             $"environment:{NightlyEnvironment}",
             $"ref:refs/heads/{Config.GitHubBranch}",
-            // refresh.yml runs in the deploy environment to read the region. Trusting that environment is safe, because its deploy role
-            // already has all of the nightly role's permissions.
+            // Also trust the GitHub environment for deployments, because refresh.yml runs there to read the region. This grants nothing
+            // new: that environment can assume the deploy role, which has all permissions of this read-only role.
             $"environment:{Config.GitHubEnvironment}",
         ];
         if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");
@@ -115,8 +115,8 @@ public sealed class GitHubTrust : Part
             Tags = Tags($"role-{name}"),
         };
 
-        // Use only a boundary that the team supplied. The stack's own boundary allows only what the nodes need, and would block the
-        // workflows.
+        // Give the workflows' roles a permissions boundary only if the team supplied one. The boundary that the stack creates allows only
+        // what the nodes need, and would block the workflows.
         if (Config.GivenBoundary is { } boundary) args.PermissionsBoundary = boundary;
 
         return new($"role-{name}", args, Child);

@@ -28,8 +28,8 @@ public sealed class Observability : Part
     private const string Test = "test", SnapshotAgeMinutes = "SnapshotAgeMinutes";
 
     /// <summary>
-    /// The surplus CPU credits allowed per vCPU: half an hour at full load. The limit is not zero, because a new instance has no credits
-    /// and borrows a few while it starts.
+    /// The alarm threshold for surplus CPU credits per vCPU, equal to half an hour at full load. The threshold is not zero, because a new
+    /// instance has no credits and borrows a few while it starts.
     /// </summary>
     private const int BorrowedCreditsPerCpu = 30;
 
@@ -49,7 +49,7 @@ public sealed class Observability : Part
         new("queues", "QueuedRequests", Limit: 100, Report, Periods: 3, Silence: Unknown),
         new("rejected", "RejectedRequests", Limit: 0, Report, Periods: 3),
         new("restarts", "TaskStarts", Limit: 2, Quarter, Periods: 1, "Sum"),
-        // This metric counts down, so its alarm fires below the limit.
+        // This metric is the number of days until the certificate expires, so the alarm fires below the limit.
         new("certificate", "CertificateDays", Limit: 30, Hour, Periods: 1, "Minimum"),
     ];
 
@@ -80,8 +80,9 @@ public sealed class Observability : Part
     public LogGroup Logs { get; }
 
     /// <summary>
-    /// The log group's ARN, computed from its name. Pulumi does not know the resource's ARN while it plans to recreate a deleted log group.
-    /// Using that ARN would make the preview update every policy that contains it, which requires an administrator.
+    /// The log group's ARN, computed from its name. The resource's ARN output is avoided, because it is unknown while Pulumi plans to
+    /// recreate a deleted log group. Pulumi would then plan to update every IAM policy that uses the ARN, which only an administrator may
+    /// do.
     /// </summary>
     internal string LogsArn => Config.Arn("logs", $"log-group:{Config.LogGroup}");
 
@@ -102,7 +103,8 @@ public sealed class Observability : Part
     }
 
     /// <summary>
-    /// Returns the alarms for late snapshots and backups. <c>snapshot-age</c> is still needed, because it alone fires on missing data.
+    /// Returns the alarms for overdue snapshots and backups. They do not fire on missing data, so they do not replace the
+    /// <c>snapshot-age</c> alarm, which does.
     /// </summary>
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {
@@ -142,7 +144,7 @@ public sealed class Observability : Part
         }, Child);
     }
 
-    // This metric is never published, so CloudWatch resets the alarm automatically after each test.
+    // The test alarm watches a metric that is never published. After a test, CloudWatch finds no breach and resets the alarm.
     private void AddTestAlarm() => Alarm(Test, slot: null, periods: 1, new()
     {
         Namespace = $"{MetricNamespace}/Test",

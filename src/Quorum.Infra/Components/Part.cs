@@ -7,8 +7,8 @@ using Pulumi.Aws.Iam;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The base class of the stack's components. Logical names are unique across the stack, not only within a resource type. A name alone
-/// therefore identifies a resource in messages, in <c>--allow</c> and in the exported graph.
+/// The base class of the stack's components. Each resource's Pulumi name is unique in the entire stack, not only within its type. The name
+/// alone therefore identifies a resource in messages, in <c>--allow</c> and in the JSON export of the resources.
 /// </summary>
 public abstract class Part(string type, string name, InfraConfig config, Resource parent)
     : ComponentResource($"quorum:index:{type}", name, new ComponentResourceOptions { Parent = parent })
@@ -129,7 +129,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             DesiredCapacity = 1,
             VpcZoneIdentifiers = subnets,
             LaunchTemplate = new GroupLaunchTemplateArgs { Id = template.Id, Version = latestVersion },
-            // Only EC2's own checks count, because a group must never replace an instance when Elasticsearch is slow.
+            // Use only EC2 health checks, so that Auto Scaling never replaces an instance because Elasticsearch is slow.
             HealthCheckType = "EC2",
             HealthCheckGracePeriod = GracePeriodSeconds,
             DefaultInstanceWarmup = WarmupSeconds,

@@ -80,7 +80,8 @@ public sealed class Slot : Part
         var args = OneInstance(GroupName, template, subnet, SlotTags(Spec.Name));
         if (Spec.State == SlotState.Removed) (args.MinSize, args.DesiredCapacity) = (0, 0);
 
-        // Auto Scaling replaces the instance when the purchase option changes, so a group on Spot keeps its mixed policy.
+        // An Auto Scaling group that already uses Spot stays on Spot here. Switching it to On-Demand would make Auto Scaling replace the
+        // instance outside a roll.
         var staysOnSpot = Config.Kept.OnSpot?.Contains(Spec.Name) == true;
         var fallbacks = Config.FallbacksOf(Spec.InstanceType);
         if (staysOnSpot || fallbacks.Count > 0)
@@ -96,7 +97,7 @@ public sealed class Slot : Part
     }
 
     /// <summary>
-    /// Returns the slot's target groups. An empty list must be passed too, because the provider detaches nothing if the list is omitted.
+    /// Returns the slot's target groups. Pass the list to Pulumi even if it is empty: if it is omitted, old target groups stay attached.
     /// </summary>
     private InputList<string> TargetGroups(Discovery discovery)
     {
@@ -112,7 +113,7 @@ public sealed class Slot : Part
         InstancesDistribution = new GroupMixedInstancesPolicyInstancesDistributionArgs
         {
             OnDemandAllocationStrategy = "prioritized",
-            // AWS's default is 100, but the provider sends 0 when this is left out.
+            // Always set the On-Demand percentage. If it is omitted, Pulumi's provider sends 0 (all Spot) instead of AWS's default of 100.
             OnDemandPercentageAboveBaseCapacity = onDemandPercent,
         },
         LaunchTemplate = new GroupMixedInstancesPolicyLaunchTemplateArgs

@@ -6,14 +6,16 @@ using System.Text.Json.Serialization;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// The Systems Manager document that queries the private cluster as the smoke user. A caller who may run only this document gets neither a
-/// shell on the bastion nor another user's password. To ensure that, the document fixes the password's parameter path, validates and
-/// single-quotes the caller's values, and sends requests only to the cluster's nodes.
+/// The SSM document that queries the private cluster as the smoke test's Elasticsearch user. Permission to run it gives a caller neither a
+/// shell on the bastion nor another user's password. To ensure that, the document hard-codes the password's SSM path, validates and quotes
+/// the caller's values, and sends requests only to the cluster's nodes.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class SmokeDocument
 {
-    /// <summary>The two smoke users take turns, so that one password is always valid during a rotation.</summary>
+    /// <summary>
+    /// The smoke test's two Elasticsearch users. Password rotation alternates between them, so that one can always log in.
+    /// </summary>
     public static readonly IReadOnlyList<string> Users = ["quorum-smoke-a", "quorum-smoke-b"];
 
     private const int CommandSeconds = 120;

@@ -17,7 +17,7 @@ public static class UserData
 
     /// <param name="hostedZone">Id of the private DNS zone.</param>
     /// <exception cref="InvalidOperationException">
-    /// A placeholder is left over, a value could break out of its quotes, or the script is too long.
+    /// A placeholder has no value, a value contains characters that are unsafe in a shell, or the script is too long.
     /// </exception>
     public static string Script(InfraConfig config, SlotSpec slot, string hostedZone)
     {
@@ -31,7 +31,7 @@ public static class UserData
         }
 
         var leftover = Regex.Match(script, "@[A-Z_]+@");
-        if (leftover.Success) throw new InvalidOperationException($"userdata/slot.sh: {leftover.Value} has no value");
+        if (leftover.Success) throw new InvalidOperationException($"userdata/slot.sh: placeholder {leftover.Value} has no value");
 
         // Insert the team's boot commands last, so that nothing in them is mistaken for a placeholder.
         if (config.BootCommands.Count > 0)

@@ -11,7 +11,7 @@ internal static class BootScript
     /// <summary>Returns one command that runs the boot commands in a separate shell, which exits at the first failure.</summary>
     public static string Command(InfraConfig config) => $"bash -euo pipefail -c '{Quoted(config)}'";
 
-    /// <summary>Validates the boot commands. The problems never quote the commands, because they may contain a token.</summary>
+    /// <summary>Validates the boot commands. Error messages never quote the commands, which may contain a secret token.</summary>
     public static IEnumerable<ConfigProblem> Problems(InfraConfig config)
     {
         var text = Quoted(config);

@@ -20,8 +20,8 @@ public static class EcsAmi
     public static string ParameterArn(string region, bool arm) => $"arn:aws:ssm:{region}::parameter{Parameter(arm)}";
 
     /// <summary>
-    /// Returns the ARNs of the AMI parameters for x86 and ARM. The roles need both, because a profile can switch architecture before an
-    /// administrator updates the roles.
+    /// Returns the ARNs of the AMI parameters for x86 and ARM. The IAM roles may read both, so that a team can switch architecture without
+    /// waiting for an administrator to update the roles.
     /// </summary>
     public static string[] ParameterArns(string region) =>
         [ParameterArn(region, arm: false), ParameterArn(region, arm: true)];

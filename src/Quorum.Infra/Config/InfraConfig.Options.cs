@@ -40,7 +40,7 @@ public sealed partial record InfraConfig
     public string MasterInstanceType { get; init; } = "m6i.large";
 
     [Option(
-        "[instance types to try in order](runbooks/zone-lost.md) when a zone has no capacity",
+        "[instance types to try in order](runbooks/zone-lost.md) when a zone has no capacity for a slot's usual type",
         Example = "m6a.large,m5.large",
         Quiet = true)]
     internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
@@ -68,7 +68,7 @@ public sealed partial record InfraConfig
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string AmiId { get; init; } = "";
 
-    [Option("[groups of slots](node-groups.md) as JSON; the slot and volume keys provide their defaults")]
+    [Option("[groups of slots](node-groups.md) as JSON; a value that a group omits defaults to the cluster-wide setting")]
     public string NodeGroups { get; init; } = "";
 
     [Option("written by the pipeline: slots that are being removed, and volumes that are kept", ByPipeline = true)]
@@ -84,7 +84,7 @@ public sealed partial record InfraConfig
     [Option("private CIDR block of the VPC, /16 to /20")]
     public string VpcCidr { get; init; } = "10.42.0.0/16";
 
-    [Option("`zone`: a NAT gateway in each zone; `one`: a single gateway, so no slot can reach the registry if that zone fails")]
+    [Option("`zone` creates a NAT gateway per zone; `one` creates a single gateway, and no slot can reach the registry if its zone fails")]
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 
@@ -171,7 +171,7 @@ public sealed partial record InfraConfig
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     [Option(
-        "keys of [tags that others add](company-account.md#what-others-add) and Quorum ignores; a final `*` matches any suffix",
+        "keys of [tags added outside Quorum](company-account.md#what-others-add), which Quorum ignores; a final `*` matches any suffix",
         Example = """["Patch Group","backup:*"]""",
         IsJson = true,
         Quiet = true)]
@@ -218,8 +218,8 @@ public sealed partial record InfraConfig
     public int SnapshotVersionDays { get; init; } = 30;
 
     [Option(
-        "up to two buckets or folders (`my-backups/prod`), in any region, that the nodes may read to "
-            + "[restore](restore.md) or [move in](move-in.md)",
+        "up to two S3 buckets or folders (`my-backups/prod`), in any region, from which the nodes may read snapshots for a "
+            + "[restore](restore.md) or a [migration](move-in.md)",
         Example = "my-backups/prod")]
     public IReadOnlyList<string> RestoreFrom { get; init; } = [];
 
@@ -285,10 +285,10 @@ public sealed partial record InfraConfig
     [Option("the GitHub environment whose workflows may assume the deploy role", Example = "live")]
     public string GitHubEnvironment { get; init; } = "production";
 
-    [Option("the branch whose workflows may assume the nightly role", Example = "trunk")]
+    [Option("the branch whose workflows may assume the nightly smoke test's read-only IAM role", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
-    [Option("lets pull requests assume the nightly role to run Plan; intended for staging")]
+    [Option("lets pull requests run Plan with the nightly smoke test's read-only IAM role; intended for staging")]
     public bool GitHubPlans { get; init; }
 
     [Option("creates GitHub's OIDC provider; set to `false` if the account already has it")]

@@ -14,7 +14,7 @@ public sealed partial record InfraConfig
 
     public IReadOnlyList<string> Zones => [.. ZoneLetters.Select(letter => Region + letter)];
 
-    /// <summary>The declared slots.</summary>
+    /// <summary>The slots that this configuration declares.</summary>
     public IReadOnlyList<SlotSpec> Slots => NodeGroup.SlotsOf(Groups, this);
 
     internal IReadOnlyList<NodeGroup> Groups
@@ -29,7 +29,7 @@ public sealed partial record InfraConfig
 
     internal KeptSlots Kept => Config.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
 
-    /// <summary>The instance type whose processor architecture <see cref="AmiId"/> applies to.</summary>
+    /// <summary>The instance type that determines which processor architecture <see cref="AmiId"/> is assumed to have.</summary>
     internal string AmiInstanceType =>
         Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType ?? InstanceType;
 
@@ -73,7 +73,7 @@ public sealed partial record InfraConfig
     public string Arn(string service, string rest) => $"arn:aws:{service}:{Region}:{AccountId}:{rest}";
 
     /// <summary>
-    /// Returns all keys and values as text, in declaration order, for Pulumi's configuration and the exported graph.
+    /// Returns all keys and values as text, in declaration order, for Pulumi's configuration and the JSON export of the resources.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> ToKeys() =>
         [.. InfraConfigKeys.All.Select(key => KeyValuePair.Create(key.Name, key.Get(this)))];

@@ -8,8 +8,7 @@ using Quorum.Infra.Config;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Represents a property of <see cref="InfraConfig"/> as a key in camel case. It converts between the key's text and
-/// the property's value.
+/// A configuration key: a property of <see cref="InfraConfig"/>, named in camel case. Converts the property's value to and from text.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class InfraConfigKey(PropertyInfo property)

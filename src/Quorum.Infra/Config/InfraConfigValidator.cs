@@ -18,7 +18,7 @@ internal static partial class InfraConfigValidator
     private const int ArnRegion = 3, ArnAccount = 4;
 
     /// <summary>
-    /// Restore sources are limited, because the permissions boundary lists each one and IAM limits it to 6144 characters.
+    /// The limits for restoreFrom. The permissions boundary lists every source bucket, and IAM limits that policy to 6144 characters.
     /// </summary>
     private const int MaxRestoreSources = 2, MaxSourceBesideBackup = 128;
 
@@ -193,8 +193,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"at most one source (up to {MaxSourceBesideBackup} characters) and one key in restoreKeys, "
-                + "because backupBucket uses the remaining space in the IAM permissions boundary");
+            $"at most one source (up to {MaxSourceBesideBackup} characters) and one key in restoreKeys while backupBucket is set: "
+                + "more would exceed IAM's size limit for the permissions boundary");
     }
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
@@ -278,8 +278,8 @@ internal static partial class InfraConfigValidator
             yield return new(
                 config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanReplace(type, slot.InstanceType)),
                 "fallbackInstanceTypes", type,
-                WhyNoNodeType(type) ?? "a type that can replace a slot's type: the same processor architecture, at least as much memory, "
-                    + "and burstable (t family) only if the slot's type is burstable");
+                WhyNoNodeType(type) ?? "a substitute for a slot's instance type, with the same processor architecture and at least as much "
+                    + "memory; a burstable type (t family) can replace only another burstable type");
         }
 
         yield return new(
@@ -425,7 +425,7 @@ internal static partial class InfraConfigValidator
 
     private static string PartOf(string arn, int part) => arn.Split(':')[part];
 
-    /// <param name="Value">The key's value, as the problem shows it.</param>
+    /// <param name="Value">The key's value, as shown in the error message.</param>
     /// <param name="Right">A description of a valid value. It follows the word "expected" in the message.</param>
     private sealed record Rule(bool Holds, string Key, string Value, string Right);
 }

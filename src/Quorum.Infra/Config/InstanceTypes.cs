@@ -93,7 +93,7 @@ public static class InstanceTypes
     {
         if (type.Split('.') is not [var family, var size] || !SizesOf(family).Contains(size)) return null;
 
-        // A Graviton family has a g after its generation.
+        // The name of a Graviton family ends in g, as in m7g.
         var arm = family.EndsWith('g');
         return Families.TryGetValue(family, out var gibPerCpu)
             ? new(Cpus[size], Cpus[size] * gibPerCpu * 1024, arm, Burstable: false)

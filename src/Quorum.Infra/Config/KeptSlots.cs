@@ -4,11 +4,11 @@ using System.Text.Json.Serialization;
 namespace Quorum.Infra.Config;
 
 /// <summary>The state that the stack carries over from its last update while slots are added, changed or removed.</summary>
-/// <param name="Leaving">Slots that are no longer declared, but not empty yet.</param>
+/// <param name="Leaving">Slots that were removed from the configuration, but whose shards have not all moved away yet.</param>
 /// <param name="Volumes">Removed slots whose volumes are kept until a user allows their deletion.</param>
-/// <param name="Seeds">Declared slots that may still run as masters.</param>
-/// <param name="Targets">Declared slots that stay behind the load balancer until their successors run.</param>
-/// <param name="NewProcessor">Declared slots whose launch template has an AMI for the other architecture.</param>
+/// <param name="Seeds">Slots that are losing the master role. They remain seed hosts, because they may still run as masters.</param>
+/// <param name="Targets">Slots that will stop serving clients, but stay in the load balancer until their replacements run.</param>
+/// <param name="NewProcessor">Slots that switch between x86 and ARM, so their launch template needs a new AMI.</param>
 internal sealed record KeptSlots(
     SlotSpec[] Leaving, SlotSpec[] Volumes, string[] Seeds, string[] Targets, string[] NewProcessor)
 {
@@ -37,7 +37,8 @@ internal sealed record KeptSlots(
     public Dictionary<string, HeldVolume>? Held { get; init; }
 
     /// <summary>
-    /// The slots whose Auto Scaling group uses Spot and currently has an instance. Only a roll may change their purchase option.
+    /// The slots whose Auto Scaling group uses Spot and currently has an instance. Switching to On-Demand replaces the instance, so only a
+    /// roll may make that change.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string[]? OnSpot { get; init; }
@@ -65,20 +66,21 @@ internal sealed record KeptSlots(
             : JsonSerializer.Serialize(this, Format);
 
     /// <summary>
-    /// Returns whether a slot has an Auto Scaling group. A removed slot in a zone that the cluster is leaving keeps an empty group, because
-    /// AWS may be unable to delete resources in that zone.
+    /// Returns whether a slot has an Auto Scaling group. A removed slot normally has none. If the cluster is leaving the slot's zone, the
+    /// group is only scaled to zero, because the zone may be down and AWS may be unable to delete the group.
     /// </summary>
     public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
 
     /// <summary>
-    /// Returns whether a slot is in the zone that the cluster is leaving. Excludes entries without an instance type: those are volumes that
-    /// are missing from the stack outputs and never had an Auto Scaling group in this stack.
+    /// Returns whether a slot is in the zone that the cluster is leaving. Returns false for a slot without an instance type. Such a slot
+    /// only represents a volume that the stack's outputs do not list, and it never had an Auto Scaling group in this stack.
     /// </summary>
     public bool IsInPreviousZone(SlotSpec slot) =>
         FormerZone is { } previous && slot.Zone.EndsWith(previous.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;
 
     /// <summary>
-    /// Returns every slot that still has a resource in the stack. A slot that is declared again counts as declared.
+    /// Returns the configured slots, plus the removed slots that still have a resource in the stack. If a removed slot has been added to
+    /// the configuration again, its configured definition is used.
     /// </summary>
     public IReadOnlyList<SlotSpec> With(IReadOnlyList<SlotSpec> declared) => SlotSpec.InOrder(
         declared.Select(Carried).Select(WithHeldVolume)

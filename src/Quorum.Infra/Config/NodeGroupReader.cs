@@ -176,7 +176,7 @@ internal sealed class NodeGroupReader
     {
         foreach (var same in json.EnumerateObject().GroupBy(member => member.Name))
         {
-            if (same.Count() > 1) Refuse(prefix + same.Key, "is given twice; keep one of them");
+            if (same.Count() > 1) Refuse(prefix + same.Key, "this key is given twice; remove the duplicate");
             yield return same.First();
         }
     }

@@ -31,7 +31,8 @@ internal sealed class OptionAttribute(string meaning) : Attribute
     public bool ByPipeline { get; init; }
 
     /// <summary>
-    /// Whether the exported graph omits this key unless it is set. This keeps the graph unchanged for clusters that do not use the key.
+    /// Whether the JSON export of the resources omits this key unless it is set. Adding such a key to Quorum does not change the export of
+    /// clusters that do not use it.
     /// </summary>
     public bool Quiet { get; init; }
 }

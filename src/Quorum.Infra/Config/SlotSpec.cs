@@ -60,8 +60,9 @@ public sealed record SlotSpec(
     internal bool HasNewProcessor { get; init; }
 
     /// <summary>
-    /// Returns the name of a slot's Auto Scaling group, launch template and task family. Slots of named groups use an underscore, which
-    /// cluster names cannot contain. The IAM pattern CLUSTER_* therefore matches every such group, but no other cluster.
+    /// Returns the name of a slot's Auto Scaling group, launch template and task family. The name is CLUSTER_SLOT if the slot's name
+    /// includes a node group, and CLUSTER-SLOT otherwise. Cluster names cannot contain an underscore, so the IAM pattern CLUSTER_* never
+    /// matches another cluster's resources.
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
 

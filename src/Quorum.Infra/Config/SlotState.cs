@@ -4,7 +4,7 @@ internal enum SlotState
 {
     Declared,
 
-    /// <summary>The slot is no longer declared, but it stays unchanged until it is empty.</summary>
+    /// <summary>The slot was removed from the configuration, but is kept unchanged until its shards have moved away.</summary>
     Leaving,
 
     /// <summary>The slot has been removed, and only its volume remains.</summary>

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>How often one repository gets a snapshot, and for how many days they are kept.</summary>
+/// <summary>How often a snapshot is taken in a repository, and for how many days snapshots are kept.</summary>
 /// <param name="Interval"><c>nightly</c>, or minutes or hours such as <c>30m</c> and <c>6h</c>.</param>
 internal sealed record SnapshotSchedule(string Interval, int Days)
 {

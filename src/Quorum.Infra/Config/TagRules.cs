@@ -27,11 +27,11 @@ internal static partial class TagRules
         foreach (var pattern in config.IgnoreTags)
         {
             if (KeysOf(config).FirstOrDefault(key => Covers(pattern, key)) is { } own)
-                yield return new("ignoreTags", pattern, $"expected only tag keys that others set, but this cluster sets {own} itself");
+                yield return new("ignoreTags", pattern, $"expected only keys of tags added outside Quorum, but Quorum sets {own} itself");
         }
     }
 
-    /// <summary>Returns the keys that Quorum and the team set.</summary>
+    /// <summary>Returns the keys of Quorum's own tags and of the tags that the team has configured.</summary>
     public static IEnumerable<string> KeysOf(InfraConfig config) => OfQuorum.Concat(config.Tags.Keys);
 
     /// <param name="pattern">An item of <see cref="InfraConfig.IgnoreTags"/>.</param>

@@ -11,8 +11,8 @@ using Quorum.Infra.Export;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Runs the program in test mode and returns its resources as JSON. The same configuration gives the same bytes.
-/// References to other resources appear as their mock ids and ARNs, and a secret appears as <c>{"secret":true}</c>.
+/// Runs the Pulumi program against mocks and returns its resources as JSON. The same configuration always produces identical JSON.
+/// References to other resources appear as their mock IDs and ARNs, and a secret appears as <c>{"secret":true}</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GraphExport
@@ -82,7 +82,8 @@ public static class GraphExport
         if (outside.Count == 0) return;
 
         throw new RunException(
-            $"{string.Join(", ", outside)} would be missing from the plan: add the option Parent = cluster.");
+            $"{string.Join(", ", outside)} would be missing from the plan, which covers only resources under the cluster component: "
+                + "add the option Parent = cluster.");
     }
 
     /// <summary>
@@ -138,8 +139,8 @@ public static class GraphExport
     }
 
     /// <summary>
-    /// Returns graph nodes for the subnets of an existing VPC. The subnets are not part of the stack, but code that reads the graph needs
-    /// them to find each resource's zone.
+    /// Returns entries for an existing VPC's subnets, to add to the exported resources. The subnets are not part of the stack, but code
+    /// that reads the export needs them to find each resource's zone.
     /// </summary>
     private static IEnumerable<GraphNode> ExistingSubnets(
         InfraConfig config, string stack, Dictionary<Resource, string> urns)

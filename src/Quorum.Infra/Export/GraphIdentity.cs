@@ -6,8 +6,8 @@ using Pulumi;
 namespace Quorum.Infra;
 
 /// <summary>
-/// Hashes the inputs of a resource graph: the configuration, the stack's name, and the program with its packages. The same hash means an
-/// identical graph, so a cached graph can be reused.
+/// Hashes everything that determines the exported Pulumi resource graph: the configuration, the stack's name, and the program with its
+/// packages. A cached export can be reused while the hash is unchanged.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class GraphIdentity

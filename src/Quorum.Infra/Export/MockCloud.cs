@@ -6,8 +6,8 @@ using Pulumi.Testing;
 namespace Quorum.Infra.Export;
 
 /// <summary>
-/// Mocks the AWS provider while a graph is exported. An ID is the logical name plus <c>-id</c>, and ARNs have AWS's format. No result
-/// depends on time, randomness or the order of calls.
+/// Mocks Pulumi's AWS provider while the stack's resources are exported as JSON. An ID is the logical name plus <c>-id</c>, and ARNs have
+/// AWS's format. No result depends on time, randomness or the order of calls.
 /// </summary>
 internal class MockCloud(InfraConfig config) : IMocks
 {
@@ -79,7 +79,9 @@ internal class MockCloud(InfraConfig config) : IMocks
         return null;
     }
 
-    /// <summary>Returns placeholders for a lookup in the team's own code, because only a real Pulumi run queries the AWS account.</summary>
+    /// <summary>
+    /// Returns placeholder results for an AWS lookup in the team's own Pulumi code. The mocks never query the AWS account.
+    /// </summary>
     private ImmutableDictionary<string, object> NotLookedUp(MockCallArgs args)
     {
         var placeholders = State(

@@ -15,7 +15,9 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
 
     private static readonly ConcurrentDictionary<Type, (string Name, MemberInfo Member)[]> Inputs = new();
 
-    /// <summary>Returns the origin of each argument, by its wire name.</summary>
+    /// <summary>
+    /// Returns each resource argument's dependencies and whether it is secret, keyed by the name that the provider receives.
+    /// </summary>
     public static async Task<Dictionary<string, Origin>> OfArgsAsync(InputArgs args)
     {
         var origins = new Dictionary<string, Origin>();

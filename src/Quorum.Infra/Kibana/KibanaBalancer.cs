@@ -18,8 +18,8 @@ internal sealed class KibanaBalancer : Part
     private const int HttpsPort = 443, DeregistrationSeconds = 30;
 
     /// <summary>
-    /// The load balancer's health check tolerates five minutes of failures, like the task's own check, because ECS replaces an unhealthy
-    /// task.
+    /// The load balancer's health check tolerates five minutes of failures, like the task's own check. A stricter check would make ECS
+    /// replace the task too early.
     /// </summary>
     private const int HealthSeconds = 30, FailedChecks = 10, PassedChecks = 2;
 
@@ -43,7 +43,7 @@ internal sealed class KibanaBalancer : Part
             LoadBalancerArn = Balancer.Arn,
             Port = HttpsPort,
             Protocol = "HTTPS",
-            // The API's default policy still allows TLS 1.0.
+            // Set the TLS policy explicitly, because the default policy of the load balancing API still allows TLS 1.0.
             SslPolicy = "ELBSecurityPolicy-TLS13-1-2-2021-06",
             CertificateArn = config.KibanaCertificate,
             DefaultActions = new ListenerDefaultActionArgs { Type = "forward", TargetGroupArn = Targets.Arn },

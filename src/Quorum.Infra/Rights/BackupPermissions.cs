@@ -11,8 +11,8 @@ namespace Quorum.Infra.Rights;
 internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
 {
     /// <summary>
-    /// Allows use of the key only through S3. This condition is only in the key policy, because the roles' permissions boundary has no room
-    /// for it.
+    /// Allows use of the KMS key only through S3. Only the key policy has this condition, because the roles' permissions boundary is at
+    /// IAM's size limit.
     /// </summary>
     private static readonly (string, string, string[]) ThroughS3 = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
 
@@ -60,8 +60,9 @@ internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
         Allow("BackupsAreEncrypted", "kms:Decrypt GenerateDataKey", resources, when);
 
     /// <summary>
-    /// Adapts a statement for a bucket policy or key policy. The principal is the account, and a condition selects the role, because a role
-    /// used as a principal must already exist and loses access if it is recreated. The Sid is made unique to this cluster.
+    /// Adapts a statement for a bucket policy or key policy, and gives it a Sid that is unique to this cluster. The principal is the
+    /// account, and a condition selects the role. If the role itself were the principal, it would have to exist already, and it would lose
+    /// access when recreated.
     /// </summary>
     private Statement For(Statement statement, string? role) => statement with
     {

@@ -35,8 +35,8 @@ internal static class KeyPermissions
 
     public static Statement[] AutoScaling(InfraConfig config)
     {
-        // Match the Auto Scaling role by condition. KMS refuses a principal that does not exist, and a new account gets this role only with
-        // its first Auto Scaling group.
+        // Select Auto Scaling's service-linked role with a condition, not as the principal. KMS rejects a principal that does not exist,
+        // and AWS creates this role only with the account's first Auto Scaling group.
         (string, string, string[]) isAutoScaling = ("ArnEquals", "aws:PrincipalArn", [config.AutoScalingRole]);
         var encryptRoots = Allow("AutoScalingEncryptsRootVolumes", UseOfAKey, ["*"], isAutoScaling);
         var attachRoots = Allow("AutoScalingAttachesThem", "kms:CreateGrant", ["*"],
@@ -44,7 +44,7 @@ internal static class KeyPermissions
         return [encryptRoots with { Principal = ("AWS", "*") }, attachRoots with { Principal = ("AWS", "*") }];
     }
 
-    // Without this statement nobody could ever change the policy again.
+    // Lets the account administer its key. Without this statement, nobody could ever change the key policy again.
     private static Statement Administration(string account) =>
         Allow("TheAccountAdministersItsKey", "kms:*", ["*"]) with { Principal = ("AWS", RootOf(account)) };
 

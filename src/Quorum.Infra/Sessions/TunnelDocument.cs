@@ -6,8 +6,8 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Infra.Sessions;
 
 /// <summary>
-/// Defines the Session Manager document that forwards a local port to port 9200 of a slot or of the load balancer. IAM
-/// has no condition on a session's parameters, so AWS's own document would allow every host that the bastion reaches.
+/// Defines the Session Manager document that forwards a local port to port 9200 of a slot or of the load balancer. AWS's own port
+/// forwarding document is not used: it accepts any host that the bastion can reach, and IAM cannot restrict the host.
 /// </summary>
 internal static class TunnelDocument
 {
@@ -19,7 +19,8 @@ internal static class TunnelDocument
     public static string KibanaName(string clusterName) => $"{Name(clusterName)}-{KibanaComponent.Name}";
 
     /// <summary>
-    /// Returns the name of the tunnel document for a host. An IP address selects Kibana's document, because only Kibana has no DNS name.
+    /// Returns the name of the SSM document that opens a tunnel to a host. If the host is an IP address, returns Kibana's document, because
+    /// all other hosts are reached by DNS name.
     /// </summary>
     public static string NameFor(string clusterName, string host) =>
         IPAddress.TryParse(host, out _) ? KibanaName(clusterName) : Name(clusterName);

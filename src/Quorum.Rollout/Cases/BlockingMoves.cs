@@ -4,8 +4,8 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Cases;
 
 /// <summary>
-/// Finds long shard relocations that delay the recovery of a missing copy, such as a restarted node's copy or a new index's replica. That
-/// recovery would take only seconds, so the roll cancels the relocations. Elasticsearch restarts them afterwards.
+/// Finds long shard relocations that use up a node's limit of concurrent recoveries. They delay the quick recovery of a missing shard copy,
+/// such as a restarted node's copy. The roll cancels these relocations, and Elasticsearch starts them again later.
 /// </summary>
 internal static class BlockingMoves
 {
@@ -31,8 +31,8 @@ internal static class BlockingMoves
         bytesLeft.GetValueOrDefault($"[{move.Index}][{move.Shard}]") > view.Cluster.Nodes[move.Slot]?.CopyRate * LongMove.TotalSeconds);
 
     /// <summary>
-    /// Returns the replica relocations that will continue after their source node stops. Each leaves its shard one copy short until it
-    /// finishes. Excludes relocations whose source may no longer hold the shard, such as a move off the hot tier.
+    /// Returns the replica relocations that will continue after their source node stops. The shard then lacks one copy until the relocation
+    /// finishes. Excludes a relocation if the shard is no longer allowed on the source node, such as a move off the hot tier.
     /// </summary>
     public static IEnumerable<Arrival> OutlastingAStopOf(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
@@ -56,8 +56,8 @@ internal static class BlockingMoves
     }
 
     /// <summary>
-    /// Returns the relocations that keep a stopping node from replicating a shard's only copy. An index created after the last check turns
-    /// red unless its replica starts before the node exits.
+    /// Returns the relocations that keep a stopping node too busy to replicate a shard whose only copy it holds. This can affect an index
+    /// created after the roll's last safety check. That index turns red unless a replica starts before the node exits.
     /// </summary>
     private static IEnumerable<Arrival> BeforeAnExit(RollView view)
     {

@@ -3,8 +3,9 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Cases;
 
 /// <summary>
-/// Drains the next set of slots from the load balancer while the current set recovers. The next set is still chosen and checked as usual
-/// before it stops. An early drain is not saved in the roll record, so a later run deletes its restart records as leftovers.
+/// Saves time by taking the next slots out of the load balancer while the slots that just restarted are still recovering. The usual safety
+/// checks still run before any slot stops. This step is not saved with the roll's progress, so after an interruption the next run deletes
+/// the Elasticsearch shutdown records that the step created.
 /// </summary>
 internal static class EarlyDrain
 {
@@ -13,10 +14,12 @@ internal static class EarlyDrain
 
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
 
-    /// <summary>The rules that will pass once the recovery finishes.</summary>
+    /// <summary>
+    /// The safety rules to ignore when predicting the next slots to restart, because they will pass once the recovery finishes.
+    /// </summary>
     private static readonly string[] AboutRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
-    /// <summary>Decides whether to start draining the next set early. This is tried once per recovery.</summary>
+    /// <summary>Decides whether to take the next slots out of the load balancer now. This is tried once per recovery.</summary>
     public static Decision? Begins(RollView view)
     {
         var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BackInTheBalancer;
@@ -37,7 +40,8 @@ internal static class EarlyDrain
     }
 
     /// <summary>
-    /// Delays the next set if other slots were drained early by mistake. Those slots must first rejoin the load balancer.
+    /// Delays the next restart if the roll predicted the wrong slots and took them out of the load balancer. Those slots must rejoin the
+    /// load balancer first.
     /// </summary>
     public static Decision? Delays(RollView view, SlotSet next)
     {

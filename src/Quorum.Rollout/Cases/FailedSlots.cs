@@ -42,9 +42,9 @@ internal static class FailedSlots
 
     private static Finding RolesCannotGoBack(RollView view, int slot) => new(
         "roles-cannot-go-back",
-        $"{view.NameOf(slot)} did not start{SlotFailure.Why(view, slot)}. A roll that changes roles is not rolled back automatically",
+        $"{view.NameOf(slot)} did not start{SlotFailure.Why(view, slot)}. A roll that changes node roles is not rolled back automatically",
         $"correct the cause and run again; to read the slot's log, run {Advice.Logs.With("--logs-of", view.NameOf(slot))}"
-            + $"\nif the slot has shard data but no data role, deploy the previous roles, then deploy the new roles again"
+            + $"\nif the log reports shard data on a node without a data role, deploy the previous roles, then deploy the new roles again"
             + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>Elasticsearch lets no node join whose version is below the lowest in the cluster.</summary>

@@ -25,8 +25,8 @@ internal static class MovesDuringAStop
     }
 
     /// <summary>
-    /// Returns the relocations that would move a shard's last started copy to a stopping node. Cancelling them too late is safe: they are
-    /// primaries, and Elasticsearch refuses to cancel a started primary.
+    /// Returns the relocations that would move a shard's last started copy to a stopping node. A cancellation is harmless if the relocation
+    /// has already finished: the copy is then a started primary, which Elasticsearch refuses to cancel.
     /// </summary>
     public static IEnumerable<Arrival> OfLastCopies(RollView view)
     {

@@ -12,7 +12,7 @@ internal static class TimeLeft
     {
         if (view.Policy.StopsAt is null) return null;
 
-        // Never halt while a slot is down. The time to restart it was reserved before it was stopped.
+        // Never halt while a slot is down. Before the roll stopped the slot, it checked that enough time remained to restart it.
         var down = view.Stopping | view.Stopped | view.ToReplace | view.AwaitingInstance | view.Starting;
         if (!down.IsEmpty) return null;
 

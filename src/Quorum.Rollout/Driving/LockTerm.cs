@@ -9,7 +9,8 @@ namespace Quorum.Rollout.Driving;
 internal sealed class LockTerm(DateTimeOffset renewedAt, LockPolicy policy, IClock clock)
 {
     /// <summary>
-    /// The share of the lock's lifetime in which calls may be sent. The rest is a margin for network latency and clock skew.
+    /// The fraction of the lock's lifetime during which the lock holder may send requests. The rest is a margin for network latency and
+    /// clock skew.
     /// </summary>
     private const double UsedShare = 0.75;
 

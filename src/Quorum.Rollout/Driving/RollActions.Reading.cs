@@ -107,7 +107,7 @@ internal sealed partial class RollActions
             catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
             {
                 throw new StageException(
-                    $"the roll's record cannot be read: {trouble.Message}",
+                    $"the roll's saved progress cannot be read from SSM: {trouble.Message}",
                     "check your permissions (ssm:GetParameter) and run again",
                     trouble);
             }

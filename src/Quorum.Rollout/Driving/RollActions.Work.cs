@@ -29,7 +29,7 @@ internal sealed partial class RollActions
 
     private async ValueTask CancelMovesAsync(Observation observation)
     {
-        // Read the remaining bytes again, because cancelling a relocation that has just finished would remove a started replica.
+        // Check again that the relocations are far from finished. Cancelling one that has just finished would remove a started replica.
         var view = new RollView(observation, Goal, policy);
         var left = view.Memory.BytesLeft is null ? [] : await BytesLeftAsync(CancellationToken.None);
         foreach (var move in MovesDuringAStop.OfLastCopies(view).Union(BlockingMoves.LongMoves(view, left)))

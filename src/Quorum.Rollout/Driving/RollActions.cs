@@ -219,7 +219,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
     {
         var age = world.Clock.Now - observation.At;
         if (age > policy.MaxReadAge || age > policy.Lock.Expiry / 2)
-            throw new TransientPortException($"the cluster was last checked {age.TotalSeconds:0} s ago, so the roll checks it again first");
+            throw new TransientPortException(
+                $"the cluster was last checked {age.TotalSeconds:0} s ago, so the roll checks it again before making a change");
     }
 
     /// <summary>An index that was created after the poll began is not protected, so that time is bounded.</summary>
@@ -239,7 +240,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         {
             var cluster = await world.Elasticsearch.ClusterOfAsync(Goal, slot, CancellationToken.None);
             if (cluster is not null && cluster == (_bootstrapped ?? cluster))
-                throw new TransientPortException($"{Goal.Slots[slot].Name} seemed to have left the cluster, but reports being a member");
+                throw new TransientPortException(
+                    $"{Goal.Slots[slot].Name} seemed to have left the cluster, but the node itself reports that it is still a member");
         }));
     }
 

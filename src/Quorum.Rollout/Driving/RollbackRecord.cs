@@ -4,8 +4,8 @@ namespace Quorum.Rollout.Driving;
 internal static class RollbackRecord
 {
     /// <summary>
-    /// Returns the roll record for a rollback. The record stores the rollback's target as the previous revision, and marks the abandoned
-    /// revision as unproven. Later runs therefore find the good revision, even if this rollback is interrupted.
+    /// Returns the roll state to save for a rollback. It lists the task definition being restored as the one to roll back to, and marks the
+    /// task definition being replaced as untested. A repeated rollback therefore has the same target, even after an interruption.
     /// </summary>
     public static RollRecord Of(RollRecord record, Goal goal) => record with
     {

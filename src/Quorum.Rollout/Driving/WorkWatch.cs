@@ -15,15 +15,15 @@ internal sealed class WorkWatch(RollWorld world)
     private static readonly TimeSpan PollEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Identifies the current wait. Tracking restarts after a new wait reason, an action or a change of the awaited backup, but not after a
-    /// failed read.
+    /// Identifies the current wait. Progress tracking restarts when the roll waits for a different reason or backup, or performs an action.
+    /// A failed poll does not restart it.
     /// </summary>
     private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
     private Dictionary<string, WorkDone>? _done;
     private DateTimeOffset _polledAt;
     private CopyMeter _meter = new(world.Clock);
 
-    /// <returns>The roll's memory, with an updated progress time if the work has progressed.</returns>
+    /// <returns>The roll's in-memory state. Its time of last progress is updated if a recovery or snapshot has advanced.</returns>
     public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
     {
         var now = world.Clock.Now;

@@ -4,9 +4,9 @@ using System.Text;
 
 namespace Quorum.Rollout.Observing;
 
-/// <summary>The <c>node.attr</c> settings that a slot gets with its next revision.</summary>
+/// <summary>The <c>node.attr</c> settings that a slot will have with its next task definition.</summary>
 /// <param name="Values">The attribute values by name. A value is null if it is only known once the node runs.</param>
-/// <param name="AreAll">True when nothing else in the image can set an attribute.</param>
+/// <param name="AreAll">True if the list is complete, because nothing else in the image can set an attribute.</param>
 internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll)
 {
     /// <summary>Adds a node group's attributes. The task definition overrides <c>elasticsearch.yml</c>.</summary>
@@ -29,7 +29,8 @@ internal sealed class AllocationFilter
     private AllocationFilter(List<Rule> rules) => _rules = rules;
 
     /// <summary>
-    /// Identifies the filter in a roll's record. The key leaves out node names, because a drain changes them.
+    /// Identifies the allocation filter in a roll's saved progress. The key omits node names, because draining a node changes the names in
+    /// the filter.
     /// </summary>
     public string Key => field ??= ComputeKey();
 
@@ -45,12 +46,13 @@ internal sealed class AllocationFilter
 
     public bool Admits(NodeView node) => Admits(attribute => ValueOf(node, attribute));
 
-    /// <summary>Returns whether the filter admits the node when rules about node names are ignored.</summary>
+    /// <summary>Returns whether the allocation filter allows shards on the node, ignoring conditions on node names.</summary>
     public bool AdmitsAttributesOf(NodeView node) =>
         Admits(attribute => attribute == "_name" ? null : ValueOf(node, attribute));
 
     /// <summary>
-    /// Returns whether the filter will admit the slot with its next revision. A rule about an unknown value counts as met.
+    /// Returns whether the allocation filter will allow shards on the slot once it runs its next task definition. A condition on an
+    /// attribute whose value is not known yet is assumed to be met.
     /// </summary>
     /// <param name="node">Null while the slot has no node.</param>
     public bool Admits(RollSlot slot, NodeView? node) => Admits(attribute => attribute switch

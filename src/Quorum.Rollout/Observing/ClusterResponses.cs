@@ -1,8 +1,8 @@
 namespace Quorum.Rollout.Observing;
 
 /// <summary>
-/// The cluster identity that several responses report. Responses can be combined into one observation only if they describe the same
-/// cluster at the same time, so callers check that first.
+/// The cluster UUID, master and nodes that several Elasticsearch responses report. Callers compare these values before combining the
+/// responses, to make sure that all describe the same cluster at the same time.
 /// </summary>
 /// <param name="Uuids">The cluster UUID from each response that can contain one.</param>
 /// <param name="Master">The elected master, or null when there is none.</param>
@@ -11,7 +11,9 @@ namespace Quorum.Rollout.Observing;
 internal sealed record ClusterResponses(
     IReadOnlyList<string?> Uuids, string? Master, IReadOnlyList<string> Nodes, IReadOnlyList<int> Counts)
 {
-    /// <summary>How often to try the requests. The responses disagree for a moment whenever a node joins or leaves.</summary>
+    /// <summary>
+    /// The maximum number of attempts to get consistent responses. They disagree briefly whenever a node joins or leaves.
+    /// </summary>
     public const int Tries = 3;
 
     /// <summary>
@@ -34,7 +36,7 @@ internal sealed record ClusterResponses(
             var counts = Counts.Distinct().ToList();
             if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
 
-            return IsTableConfirmed ? null : "the shard table comes from a node that did not reach the master";
+            return IsTableConfirmed ? null : "the shard table comes from a node that did not reach the master, so it may be outdated";
         }
     }
 }

@@ -12,14 +12,15 @@ internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool H
     public bool RefusesLogin { get; init; }
 }
 
-/// <summary>Finds a node whose view represents the cluster, because each node reports only its own view.</summary>
+/// <summary>
+/// Finds a node that can report on the entire cluster. A node that is isolated or has not joined reports only its own view.
+/// </summary>
 /// <param name="Nodes">The number of nodes that can be queried.</param>
 /// <param name="Answers">The responses of the nodes that were queried.</param>
 internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers)
 {
     /// <summary>
-    /// Returns a node that has a master and is in the largest cluster that any node knows. It is null while that
-    /// cluster has no master.
+    /// A node that reports an elected master and belongs to the largest cluster that any node reports. Null if that cluster has no master.
     /// </summary>
     public NodeResponse? Member
     {
@@ -34,8 +35,8 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers
     public bool IsSettled => Member?.Knows * 2 > Nodes;
 
     /// <summary>
-    /// True when the password is wrong: most nodes reject it, and no node with the cluster state accepts it. One rejection is not enough,
-    /// because that node may only lack a master. A node without the cluster state always accepts the initial password of <c>elastic</c>.
+    /// True if the password is wrong: most nodes reject it, and no node that has joined the cluster accepts it. A single node that has not
+    /// joined proves nothing. Such a node can reject the correct password, and always accepts the initial password of <c>elastic</c>.
     /// </summary>
     public bool RefusesLogin =>
         Member is null

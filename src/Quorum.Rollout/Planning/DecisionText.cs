@@ -12,19 +12,20 @@ internal static class DecisionText
         return decision.Kind switch
         {
             DecisionKind.Create => $"create the services of {slots}",
-            DecisionKind.OpenSet => $"next set: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
+            DecisionKind.OpenSet => $"next set of slots: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
             DecisionKind.Prepare => $"keep the shard copies on {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
             DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
             DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready: {why}" : "")}",
-            DecisionKind.Unsuppress => $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots}")}",
+            DecisionKind.Unsuppress =>
+                $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots} (node shutdown API)")}",
             DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
             DecisionKind.CancelMoves when observation.Memory.BytesLeft is null =>
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
             DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, so that missing copies recover first",
-            DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the previous set recovers",
+            DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the previously restarted slots recover",
             DecisionKind.PutBack => $"put {slots} back into the load balancer, because the restart must wait",
             DecisionKind.ReleaseSet => $"cancel the restart of {slots} for now: {why}",
             DecisionKind.CloseSet => $"{slots} rejoined and recovered",
@@ -78,7 +79,7 @@ internal static class DecisionText
         if (cluster.Unread is null && !cluster.Joined.Overlaps(set)) return "already out of the cluster, so a restart adds no risk";
         var isVersionChange = record.ChangesVersion(goal);
         if (isVersionChange && slot.Phase == RollPhase.MasterEligible) return "in an upgrade, master-eligible slots go last and one by one";
-        if (record.SetsDone == 0 && set.Count == 1) return "one slot goes first, so that a bad change stops there";
+        if (record.SetsDone == 0 && set.Count == 1) return "one slot goes first, so that a bad change affects only that slot";
         var what = isVersionChange ? $"{slot.Phase.Words()}, zone {slot.Zone}" : $"zone {slot.Zone}";
         var last = set.Contains(cluster.ElectedMaster) ? "; the elected master's zone is last" : "";
         return $"{what}: as many slots as can safely restart together{last}";

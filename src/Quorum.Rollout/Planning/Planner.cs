@@ -37,14 +37,15 @@ public sealed class Planner
         {
             // What somebody stopped is set to the target revision already, so nothing else in the plan would name it.
             Add("start", _view.Stopped,
-                "stopped (the desired count is 0 and no task runs), so it is started first, with the target revision");
+                "the slot is stopped (the desired count is 0 and no task runs), so the roll starts it first, with the target revision");
             Add("start", _view.Stopping,
-                "being stopped (the desired count is 0); once its task is STOPPED, it is started with the target revision");
+                "ECS is already stopping the slot (the desired count is 0); "
+                    + "the roll waits for the task to stop, then starts the slot with the target revision");
             Add("await", _view.Starting.Where(slot => _view.Ecs.Slots[slot].LiveTasks == 0),
                 "no task runs although the desired count is 1; ECS starts a task, and the roll continues when the node has rejoined");
         }
         Add("replace", withoutInstance,
-            "stopped, so the slot first gets its new instance and is then started on that instance");
+            "the slot is already stopped, so the roll replaces its instance before starting it");
         if (!isFormed) Add("create", _view.Missing, "first deployment: there is no data yet, so all slots start at once");
         if (isFormed && !_view.IsVersionChange) AddNewSlots();
         if (isFormed) AddRestarts(areSomeStartedFirst: !(_view.Stopped | withoutInstance).IsEmpty);
@@ -60,7 +61,7 @@ public sealed class Planner
     {
         var (goal, policy, record) = (_view.Goal, _view.Policy, _view.Record);
         var repair = _view.Outdated & _view.OutOfCluster;
-        Add("repair", repair, "already out of the cluster, so a restart adds no risk");
+        Add("repair", repair, "the slot is already out of the cluster, so a restart adds no risk");
         // What is brought back first takes the canary's place.
         if (!repair.IsEmpty || areSomeStartedFirst) record = record with { SetsDone = Math.Max(1, record.SetsDone) };
         // For the plan only: a blocked step is shown with its reason, and the plan goes on behind it.

@@ -31,7 +31,7 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
                 text.Append($"     blocked now by {blocked.Name}: {blocked.Text}\n     next step: {blocked.WayOut}\n");
         }
         if (Forecast is not null) text.Append($"takes {Forecast}\n");
-        if (!Overrides.IsEmpty) text.Append($"rules switched off: {string.Join(", ", Overrides)}\n");
+        if (!Overrides.IsEmpty) text.Append($"safety rules switched off: {string.Join(", ", Overrides)}\n");
         return text.ToString();
     }
 }

@@ -18,8 +18,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Switches a drain from shutdown records of type <c>remove</c>, which releases up to 1.3.0 used, to the allocation filter. This must
-    /// happen before any roll, because such a record pauses snapshots and a roll waits for snapshots.
+    /// Converts a drain that Quorum 1.3.0 or earlier began with <c>remove</c> shutdown records into a drain by allocation filter. This must
+    /// happen before any roll: the records pause snapshots, and a roll would be stuck waiting for a paused snapshot.
     /// </summary>
     public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
     {
@@ -38,7 +38,7 @@ internal static class Departures
             ?? new(ReshapeKind.ChangeRoles, slot);
     }
 
-    /// <summary>Drains all leaving slots at once, so that no copy moves twice.</summary>
+    /// <summary>Drains all slots that are being removed at the same time, so that no shard copy has to move twice.</summary>
     public static ReshapeDecision? LeavingSlotsHoldCopies(ReshapeView view) => Drain(view, view.ToStop);
 
     public static ReshapeDecision? SlotsWithoutAVoteLeave(ReshapeView view)
@@ -55,7 +55,10 @@ internal static class Departures
         return LeaveVoting(view, slot) ?? Stop(view, slot);
     }
 
-    /// <summary>Checks the rules once more, because somebody else may have stopped a slot that was not empty.</summary>
+    /// <summary>
+    /// Decides to delete the ECS services of the slots that have left. Checks the safety rules again first, because somebody else may have
+    /// stopped a slot that still held shards.
+    /// </summary>
     public static ReshapeDecision AllHaveLeft(ReshapeView view)
     {
         var leaving = view.Shape.Leaving;

@@ -4,15 +4,16 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Prepares the rolls inside a reshaping. Every start and restart is a roll, with a roll's rules and rollback.
+/// Prepares the rolls that run while slots are added, removed or given new roles. Every node start or restart in such a change runs as a
+/// roll, with the usual safety rules and rollback.
 /// </summary>
 internal static class InnerRoll
 {
     /// <summary>
-    /// Returns the goal of the roll. Slots that wait for their new roles keep their revision, and the roll does not
-    /// wait for leaving slots that are down.
+    /// Returns the slots that the roll covers, with their target task definitions. A slot whose role change comes later keeps its current
+    /// task definition. A slot that is being removed and is already down is left out, so that the roll does not wait for it.
     /// </summary>
-    /// <param name="last">The last roll's record. It is needed only when a slot that changes its roles is down.</param>
+    /// <param name="last">The last roll's saved progress. It is needed only if a slot whose roles are changing is down.</param>
     public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? last)
     {
         if (!view.Reshapes) return view.Shape.Declared;
@@ -28,8 +29,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Blocks a stop if the slot holds shards or votes again. That can happen if somebody removes Quorum's allocation filter or voting
-    /// exclusion while the roll is waiting.
+    /// Blocks stopping a slot that has received shards again or is back in the voting configuration. That can happen if somebody removes
+    /// Quorum's allocation filter or voting exclusion while the roll is waiting.
     /// </summary>
     public static Finding? AgainstStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
     {
@@ -51,8 +52,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Checks that a finished roll stopped its nodes gracefully. A roll normally checks this before it stops more slots, but in a reshaping
-    /// the next slots are stopped by a separate roll.
+    /// Checks that a finished roll stopped its nodes gracefully. A roll makes this check only before it stops more slots. When a change
+    /// consists of several rolls, the last stop of each roll would otherwise go unchecked.
     /// </summary>
     public static Finding? BadStopIn(RollResult roll) =>
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
@@ -61,9 +62,9 @@ internal static class InnerRoll
         world with { Elasticsearch = new Unmarked(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
     /// <summary>
-    /// Returns the slots that get their new roles immediately. If the cluster never formed, all changing slots do. Otherwise only slots
-    /// that fail to start do, because their turn would never come. Such a slot still waits if its vote is needed, or if its volume may hold
-    /// shards that its new roles do not allow.
+    /// Returns the slots that get their new roles now, instead of one at a time. If the cluster never formed, these are all slots whose
+    /// roles change. Otherwise they are the slots that fail to start, because the normal procedure would wait for them forever. A failing
+    /// slot is left out if its vote is needed, or if its volume may hold shards that its new roles do not allow.
     /// </summary>
     private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
     {
@@ -92,7 +93,7 @@ internal static class InnerRoll
         return service.Rollout == RolloutState.Failed || service.FailedTasks >= view.Policy.MaxFailedTasks;
     }
 
-    /// <param name="held">The slots that keep their revision.</param>
+    /// <param name="held">The slots that keep their current task definition.</param>
     private static Goal GoalWith(ReshapeView view, SlotSet members, SlotSet held)
     {
         var slots = members.AsEnumerable()
@@ -107,7 +108,9 @@ internal static class InnerRoll
         return new(planned.Name, planned.Zone, view.Present[slot], Target: null, Digest: "", version);
     }
 
-    /// <summary>Hides the reshaping's own filters, shutdown records and voting exclusions from a roll.</summary>
+    /// <summary>
+    /// Hides from a roll the allocation filters, shutdown records and voting exclusions that Quorum set to remove or change slots.
+    /// </summary>
     private sealed class Unmarked(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
     {
         public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)

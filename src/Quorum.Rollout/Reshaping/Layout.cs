@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Holds the master and data roles of every slot at one point of a reshaping. A slot that does not exist has none.
+/// The master and data roles of every slot at one step of a change of slots or roles. A slot that does not exist has no roles.
 /// </summary>
 internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
 {
@@ -29,7 +29,7 @@ internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
     }
 
     /// <summary>
-    /// Returns the tier in which Elasticsearch puts the shard: the first of its tiers that has a node.
+    /// Returns the tier in which Elasticsearch puts the shard: the first tier in the index's tier preference that has a node.
     /// </summary>
     public SlotRoles TierOf(ShardView shard)
     {

@@ -4,13 +4,13 @@ namespace Quorum.Rollout.Reshaping;
 /// Tracks the shards whose files may still be on a drained slot. A node deletes these files only once no copy of the shard is moving, and a
 /// node without a data role refuses to start while it has shard files.
 /// </summary>
-/// <param name="withoutData">The slots that stay, and are declared without a data role.</param>
+/// <param name="withoutData">The slots that stay in the cluster and have no data role in the new configuration.</param>
 internal sealed class LeftoverShardFiles(SlotSet withoutData)
 {
     private readonly Dictionary<int, HashSet<(string Index, int Number)>> _followed = [];
 
-    /// <returns>For each slot, a shard that has been moving ever since it was on that slot. Slots without such a shard are
-    /// omitted.</returns>
+    /// <returns>For each slot, a shard whose files may remain there because some copy of the shard is still relocating. Slots without such
+    /// a shard are omitted.</returns>
     public Dictionary<int, ShardView> Note(ClusterSnapshot cluster)
     {
         var found = new Dictionary<int, ShardView>();
@@ -27,7 +27,10 @@ internal sealed class LeftoverShardFiles(SlotSet withoutData)
         return found;
     }
 
-    /// <summary>Returns true for every shard at the first poll, because an earlier run may have drained it from the slot.</summary>
+    /// <summary>
+    /// Returns whether the shard may have been on the slot. At the first poll this is true for every shard, because this run does not know
+    /// which shards an earlier run moved away.
+    /// </summary>
     private bool MayHaveBeenOn(int slot, ShardView shard) =>
         !_followed.TryGetValue(slot, out var shards) || shards.Contains((shard.Index, shard.Number));
 }

@@ -4,9 +4,9 @@ using System.IO.Enumeration;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Reads the marks that a reshaping sets in the cluster: shutdown records of type <c>remove</c>, names in the allocation filter, and voting
-/// exclusions. Each mark identifies Quorum as its owner, so a later run can remove it without stored state. Filters and exclusions have no
-/// reason field, so Quorum adds a second name that ends in <c>.by-quorum</c> and matches no node.
+/// Reads what Quorum sets in Elasticsearch to remove a slot or change its roles: <c>remove</c> shutdown records, allocation filter entries
+/// and voting exclusions. Each is labelled as Quorum's, so that a later run can find and remove it. Filters and exclusions have no field
+/// for a label, so Quorum adds a dummy node name that ends in <c>.by-quorum</c>.
 /// </summary>
 internal sealed class Marks
 {
@@ -33,7 +33,7 @@ internal sealed class Marks
 
     public SlotSet Recorded { get; }
 
-    /// <summary>The slots that we excluded from voting.</summary>
+    /// <summary>The slots that Quorum has excluded from voting.</summary>
     public SlotSet Excluded { get; }
 
     public SlotSet All => Filtered | Recorded | Excluded;
@@ -61,7 +61,7 @@ internal sealed class Marks
     public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsBeyond(slots, NameIn(record)));
 
-    // A mark is "beyond" the slots when it is on any other slot, including one that no longer exists.
+    // The "Beyond" methods look for Quorum's entries on any slot other than the given ones, including slots that no longer exist.
     public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
 
@@ -70,8 +70,8 @@ internal sealed class Marks
     public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
 
     /// <summary>
-    /// Returns the cluster state without Quorum's marks and without any filter on a leaving slot. A roll would otherwise mistake them for
-    /// leftover settings and halt.
+    /// Returns the cluster state without the shutdown records, filter entries and voting exclusions that Quorum set, and without any filter
+    /// entry for a slot that is being removed. A roll would otherwise mistake them for leftover settings and halt.
     /// </summary>
     public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
     {

@@ -12,7 +12,9 @@ internal static class Preparation
         return Wait(view, HaltReason.EcsUnreadable(why), view.Policy.ShortBudget);
     }
 
-    /// <summary>Waits until ECS shows our own last write, or the last write of a runner that died.</summary>
+    /// <summary>
+    /// Waits until ECS, which is eventually consistent, shows the last update by this run or by an earlier run that died.
+    /// </summary>
     public static ReshapeDecision? AWriteMayNotBeVisibleYet(ReshapeView view)
     {
         var memory = view.Slots.Memory;
@@ -22,8 +24,8 @@ internal static class Preparation
     }
 
     /// <summary>
-    /// Starts slots that the cluster needs and that ECS does not start by itself. This includes a leaving slot if the cluster may depend on
-    /// it.
+    /// Starts slots that the cluster needs and that ECS will not start by itself. Even a slot that is being removed is started if the
+    /// cluster may need its vote or its data.
     /// </summary>
     public static ReshapeDecision? SlotsThatAreDownAreNeeded(ReshapeView view)
     {
@@ -57,7 +59,8 @@ internal static class Preparation
     {
         if (!view.Slots.ClusterRead) return view.Present.Serving(SlotRoles.Master);
 
-        // Until the roles have changed, a leaving slot may be the only node that can hold a missing replica.
+        // Yellow health also counts while role changes are pending. Until they are done, a slot that is being removed may be the only node
+        // that can hold the missing replica.
         var health = view.Cluster.Health;
         var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.Changing.IsEmpty);
         return lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData) : SlotSet.Empty;

@@ -93,7 +93,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         Did(view, decision);
     }
 
-    /// <summary>Counts each copy that leaves as progress, so that a drain may take as long as it needs.</summary>
+    /// <summary>Records progress whenever a shard copy leaves the drained slots, so that a slow drain does not time out.</summary>
     private void NoteProgress(ReshapeView view, RunningDrain drain)
     {
         var copies = view.LoadOf(drain.Slots).Copies;
@@ -125,7 +125,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         switch (decision.Kind)
         {
             case ReshapeKind.Drain:
-                // The filter is set before a record is deleted, so that no copy moves back in between.
+                // Set the allocation filter before deleting a shutdown record, so that no shard moves back to the slot in between.
                 var filter = view.NeedingFilter(slots);
                 if (!filter.IsEmpty)
                     yield return token => port.SetExcludedNamesAsync(marks.FilterOf(marks.Filtered | filter), token);

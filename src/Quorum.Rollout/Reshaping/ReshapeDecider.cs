@@ -4,11 +4,14 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Decides the next step of a reshaping. Like <see cref="Decider"/>, it is a pure function of what was observed.
+/// Decides the next step in adding slots, removing slots or changing their roles. Like <see cref="Decider"/>, it is a pure function of the
+/// observed state.
 /// </summary>
 internal static class ReshapeDecider
 {
-    /// <summary>The first case that applies decides, and the last one always applies.</summary>
+    /// <summary>
+    /// The cases to evaluate, in order. The first decision that a case returns is used. The last case always returns one.
+    /// </summary>
     private static readonly Func<ReshapeView, ReshapeDecision?>[] CasesInOrder =
     [
         // First make sure that the observed state is reliable.
@@ -41,8 +44,8 @@ internal static class ReshapeDecider
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
 
     /// <summary>
-    /// Waits until the timeout, and then halts with the same finding. A second timeout, for lack of progress, also halts a run that
-    /// alternates between different waits.
+    /// Returns a decision to wait, or to halt for the same reason once the wait has timed out. A second timeout measures the time without
+    /// progress, so that a run that alternates between different waits also halts.
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
@@ -60,8 +63,8 @@ internal static class ReshapeDecider
     }
 
     /// <summary>
-    /// Returns a reason to halt if the run's deadline is too close. Elasticsearch continues a drain on its own, but the run never halts
-    /// while a slot is stopping.
+    /// Returns a reason to halt if the run's deadline is too close. Halting during a drain is safe, because Elasticsearch continues the
+    /// drain by itself. The run never halts while a slot is stopping.
     /// </summary>
     private static Finding? OutOfTime(ReshapeView view, ReshapeDecision decision)
     {

@@ -6,10 +6,10 @@ public enum ReshapeKind
 {
     Wait,
 
-    /// <summary>The ordinary roll: new slots join, and slots that keep their roles get their revision.</summary>
+    /// <summary>Run an ordinary roll, which starts new slots and updates the slots whose roles do not change.</summary>
     Roll,
 
-    /// <summary>Start slots that are down with their current revision, because the cluster needs their vote or their data.</summary>
+    /// <summary>Start slots that are down, because the cluster needs their vote or their data. They keep their task definition.</summary>
     Revive,
 
     /// <summary>Tell Elasticsearch to move every copy off the slots.</summary>
@@ -17,7 +17,7 @@ public enum ReshapeKind
 
     LeaveVoting,
 
-    /// <summary>Roll one slot to its declared roles.</summary>
+    /// <summary>Restart one slot with its newly configured roles.</summary>
     ChangeRoles,
 
     Stop,
@@ -34,7 +34,7 @@ public enum ReshapeKind
 
     Halt,
 
-    /// <summary>Create <c>remove</c> shutdown records for empty leaving slots, which takes them out of the load balancer.</summary>
+    /// <summary>Take drained slots out of the load balancer by creating shutdown records of type <c>remove</c> for them.</summary>
     MarkForRemoval,
 }
 
@@ -51,7 +51,7 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
         var names = shape.Goal.Names(Slots);
         return Kind switch
         {
-            ReshapeKind.Roll => Slots.IsEmpty ? "bring the slots that keep their roles up to date" : $"start {names}",
+            ReshapeKind.Roll => Slots.IsEmpty ? "deploy to the slots whose node roles do not change" : $"start {names}",
             ReshapeKind.Revive => $"start {names} again, because the cluster lacks a master or a shard copy",
             ReshapeKind.Drain => $"drain {names}",
             ReshapeKind.MarkForRemoval => $"mark {names} for removal",

@@ -19,7 +19,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
     private int _actionCount;
     private bool _hasCalledBeforeFirstStep;
 
-    /// <summary>True once this run has found work that an ordinary roll cannot do.</summary>
+    /// <summary>True once this run has found work that an ordinary roll cannot do, such as removing a slot or changing its roles.</summary>
     private bool _reshapes;
 
     public async ValueTask<ReshapeResult> RunAsync(Shape shape, CancellationToken cancellation)
@@ -72,7 +72,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         }
     }
 
-    /// <returns>Null until the reshaping has finished or halted.</returns>
+    /// <returns>The result once the change has finished or halted, or null while steps remain.</returns>
     private async ValueTask<ReshapeResult?> StepAsync(ReshapeView view, CancellationToken cancellation)
     {
         var decision = ReshapeDecider.Decide(view);

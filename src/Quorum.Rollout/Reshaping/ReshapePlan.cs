@@ -17,7 +17,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 {
     public bool IsEmpty => Steps.IsEmpty && Refusals.IsEmpty;
 
-    /// <param name="ecs">Must be read with <see cref="Shape.Goal"/>, like <paramref name="cluster"/>.</param>
+    /// <param name="ecs">The ECS state. Like <paramref name="cluster"/>, it must be read for the slots of <see cref="Shape.Goal"/>.</param>
     /// <param name="last">The size and duration of the last drain.</param>
     public static ReshapePlan Of(
         Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)
@@ -35,7 +35,7 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 
     private static IEnumerable<ReshapeDecision> PlannedDecisions(ReshapeView view)
     {
-        // These two steps undo what an interrupted run began for a shape that is no longer declared.
+        // Undo any drain or voting exclusion that an interrupted run began and that the current configuration no longer needs.
         var departing = view.Changing | view.Shape.Leaving;
         yield return new(ReshapeKind.EndDrain, (view.Marks.Filtered | view.Marks.Recorded) - departing);
         yield return new(ReshapeKind.ClearVotingExclusions, view.Marks.Excluded - departing);

@@ -3,7 +3,7 @@ using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Describes what a reshaping waits for. If the wait times out, the same finding is the reason for the halt.</summary>
+/// <summary>The reasons why a change of slots or roles may wait. If a wait times out, the run halts and reports the same reason.</summary>
 internal static class ReshapeReason
 {
     public const string DrainingName = "draining";
@@ -44,7 +44,7 @@ internal static class ReshapeReason
     public static Finding InUseAgain(string slot, bool votes) => new(
         "in-use-again",
         $"{slot} {(votes ? "is in the voting configuration" : "holds shard copies")} again, so it cannot change its roles now",
-        "check that nobody else is changing the cluster's exclusions; then run again");
+        "check that nobody else is changing the cluster's allocation filters or voting exclusions; then run again");
 
     public static Finding Stopping(ReshapeView view, SlotSet slots) => new(
         "stopping",
@@ -58,7 +58,7 @@ internal static class ReshapeReason
 
         return new(
             "exclusion-of-others",
-            $"somebody else excluded {List(names)} from voting, and exclusions can only be cleared all at once",
+            $"somebody else excluded {List(names)} from voting, and Quorum cannot clear its own exclusions without also clearing theirs",
             "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
     }
 

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>How a reshaping ended.</summary>
-/// <param name="Why">All refusals, or the reason for the halt. Empty if the reshaping completed, or if it stopped because its last roll did
-/// not complete.</param>
+/// <summary>The result of a reshaping, which adds slots, removes slots or changes their roles.</summary>
+/// <param name="Why">The reasons why the change was refused or halted. Empty if the change completed. Also empty if the last roll did not
+/// complete, because that roll's result has the reason.</param>
 /// <param name="Removed">The slots that have no data and no service any more, so their instances can be deleted. Empty unless the reshaping
 /// completed.</param>
 public sealed record ReshapeResult(

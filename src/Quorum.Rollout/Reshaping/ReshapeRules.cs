@@ -70,15 +70,15 @@ internal static class ReshapeRules
         if (shard is null) return null;
 
         return new(
-            $"shard {shard} has no started copy on a slot that stays, "
+            $"shard {shard} has no started copy on a slot that stays in the cluster, "
                 + $"so its only copy may be on {view.Goal.Names(leaving)}",
-            $"bring the slot back, or restore or delete index {shard.Index}; then run again. "
+            $"start the slot that has the copy, or restore or delete index {shard.Index}; then run again. "
                 + $"See {ExplainAllocation(shard, primary: true)}");
     }
 
     /// <summary>
-    /// Blocks a slot that has somebody else's shutdown record. That person is working on the node, and Quorum cannot tell how long the node
-    /// has been out of the load balancer.
+    /// Blocks changes to a slot whose node has a shutdown record that Quorum did not create. Somebody else is working on the node, and
+    /// Quorum cannot tell how long the node has been out of the load balancer.
     /// </summary>
     private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
     {
@@ -97,15 +97,16 @@ internal static class ReshapeRules
         var slot = (slots & view.Present.Serving(SlotRoles.AnyData)).Where(view.WithLeftFiles.ContainsKey).First;
         if (slot < 0) return null;
 
-        return new($"shard {view.WithLeftFiles[slot]} is moving, so its files may still be on {view.Slots.NameOf(slot)}", WatchRecoveries)
+        var files = $"its files may still be on {view.Slots.NameOf(slot)}, which cannot give up its data role until they are deleted";
+        return new($"shard {view.WithLeftFiles[slot]} is moving, so {files}", WatchRecoveries)
         {
             IsPassing = true,
         };
     }
 
     /// <summary>
-    /// Requires enough voters, and enough masters besides these slots. A new master counts as soon as it has joined,
-    /// because one master does not vote when their number is even.
+    /// Requires enough voting nodes now, and enough master-eligible nodes without the given slots. The second count includes nodes that do
+    /// not vote yet, because Elasticsearch leaves one master-eligible node out of the voting configuration if their number is even.
     /// </summary>
     private static Obstacle? ThreeVoters(ReshapeView view, SlotSet slots)
     {

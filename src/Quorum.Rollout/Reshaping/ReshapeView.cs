@@ -5,7 +5,9 @@ namespace Quorum.Rollout.Reshaping;
 /// </summary>
 internal sealed class ReshapeView
 {
-    /// <summary>A placeholder, because a reshaping stores no record. Each roll within the reshaping stores its own.</summary>
+    /// <summary>
+    /// An empty placeholder for a roll's saved progress. In a change of slots or roles, only the individual rolls save progress.
+    /// </summary>
     private static readonly RollRecord NoRecord = new() { RollId = "", Fingerprint = "" };
 
     public ReshapeView(
@@ -30,10 +32,10 @@ internal sealed class ReshapeView
 
     public bool HasRevived { get; init; }
 
-    /// <summary>True once this run has checked all reasons to refuse the reshaping and found none.</summary>
+    /// <summary>True once the change of slots or roles has passed all of this run's preflight checks.</summary>
     public bool HasPassedRefusals { get; init; }
 
-    /// <summary>Maps each slot that is declared without a data role to a moving shard whose files may still be on that slot.</summary>
+    /// <summary>For each slot that will have no data role, a relocating shard whose files may still be on that slot's volume.</summary>
     public Dictionary<int, ShardView> WithLeftFiles { get; init; } = [];
 
     public Shape Shape { get; }
@@ -56,10 +58,10 @@ internal sealed class ReshapeView
 
     public SlotSet New => Shape.Staying & Slots.Missing;
 
-    /// <summary>Slots that stay and get other master or data roles.</summary>
+    /// <summary>The slots that stay in the cluster, but whose master or data roles change.</summary>
     public SlotSet Changing { get; }
 
-    /// <summary>Leaving slots that run, or that ECS may start at any moment.</summary>
+    /// <summary>The slots that are being removed and are still running, or that ECS may start at any moment.</summary>
     public SlotSet ToStop => Shape.Leaving - Slots.Missing - Slots.Stopped - Slots.Stopping;
 
     /// <summary>Slots that were told to stop, and whose task or node is still there.</summary>
@@ -72,9 +74,9 @@ internal sealed class ReshapeView
     public bool Reshapes => !(Changing | Shape.Leaving).IsEmpty;
 
     /// <summary>
-    /// Sorts the slots into the order in which they change. Slots that only gain roles precede slots that lose roles. Within each group,
-    /// new masters come first, then a slot whose change has already begun, then slots that are down. The elected master loses its vote
-    /// last. The remaining slots go zone by zone, so that two node groups can even swap their tiers.
+    /// Sorts the slots into the order in which they change. The criteria, by priority: slots that lose no role first; new masters first;
+    /// changes that have already begun first; slots that are down first; the elected master last if it loses its vote. Ties are sorted by
+    /// zone, so that both tiers keep some nodes when two node groups swap tiers.
     /// </summary>
     public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
         .OrderBy(LosesRoles)
@@ -104,9 +106,9 @@ internal sealed class ReshapeView
     public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
 
     /// <summary>
-    /// Returns the leaving slots that are ready for a shutdown record of type <c>remove</c>, which takes them out of the load balancer. A
-    /// slot must be empty, because Elasticsearch pauses the snapshot of every primary on a node with such a record. Its node ID must also
-    /// be known, and it must not have somebody else's record.
+    /// Returns the slots that are ready for a shutdown record of type <c>remove</c>, which takes them out of the load balancer. A slot is
+    /// ready if it is being removed, holds no shards, has a known node ID, and has no shutdown record from somebody else. It must hold no
+    /// shards because the record would pause their snapshots.
     /// </summary>
     public SlotSet NeedingRecord(SlotSet slots)
     {
