@@ -9,7 +9,7 @@ using Quorum.Stack;
 
 namespace Quorum.Cluster;
 
-/// <summary>Gives a run access to its cluster, the cluster's lock and its records.</summary>
+/// <summary>Gives a run access to its cluster, the cluster's lock, and the state that Quorum stores in SSM.</summary>
 internal static class ClusterExtensions
 {
     extension(StageContext context)
@@ -31,8 +31,8 @@ internal static class ClusterExtensions
                 IsCompleteWithout = new OtherCopies(context).AreCompleteAsync,
             };
 
-        /// <summary>Checks that the stack is the right one, for a command that does not otherwise read the cluster.</summary>
-        /// <returns>The stack on AWS, if it can be read.</returns>
+        /// <summary>Checks that the Pulumi stack belongs to this cluster, for a command that does not otherwise read the cluster.</summary>
+        /// <returns>The stack's resources, or null if the stack cannot be read or is not on real AWS.</returns>
         public async Task<ResourceGraph?> RefuseWrongStackAsync(CancellationToken cancellation)
         {
             try
@@ -43,7 +43,7 @@ internal static class ClusterExtensions
             }
             catch (StageException unread) when (unread is not WrongStackException)
             {
-                // An unreadable stack is ignored, because these commands must work without Pulumi or permission to read its state.
+                // An unreadable stack is ignored, because the calling commands must also work without access to Pulumi's state.
                 return null;
             }
         }

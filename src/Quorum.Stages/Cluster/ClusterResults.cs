@@ -3,7 +3,7 @@ using Quorum.Running;
 
 namespace Quorum.Cluster;
 
-/// <summary>Lets the commands of a run share the cluster.</summary>
+/// <summary>Passes the cluster's description from one command of a run to the later commands.</summary>
 internal static class ClusterResults
 {
     extension(RunResults results)

@@ -21,7 +21,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     public bool ThroughSsm => Connections.ThroughSsm;
 
-    /// <summary>A roll goal that lists the current slots and changes nothing.</summary>
+    /// <summary>A target state for a roll that lists the current slots and requests no change.</summary>
     public Goal PresentGoal => Site.Present;
 
     internal StageContext Context => context;
@@ -44,7 +44,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     public async Task<bool> HasFormedAsync(CancellationToken cancellation) =>
         await Site.Store.ReadBootstrappedAsync(cancellation) is not null;
 
-    /// <summary>Returns the login for this use, or null when the cluster has no security.</summary>
+    /// <summary>Returns Quorum's login for a purpose, such as deploying. Returns null if the cluster has security disabled.</summary>
     public Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation) =>
         Connections.LoginAsync(use, cancellation);
 
@@ -53,7 +53,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     public ElasticsearchClient Connect(ClusterLogin? login, IReadOnlyList<Uri> nodes)
     {
-        // RunCommand clients are reused, because a new client needs a second or two to find a cluster member.
+        // Clients that connect through SSM Run Command are reused, because a new client needs a second or two to find a node.
         var key = (login, string.Join(' ', nodes));
         if (_clients.GetValueOrDefault(key) is { UsesRunCommand: true } known) return known;
 
@@ -74,8 +74,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
     }
 
     /// <summary>
-    /// Returns a client of the cluster's endpoint, which connects again for each request. Returns null without a load
-    /// balancer.
+    /// Returns a client that opens a new connection to the load balancer for each request, or null if there is no load balancer.
     /// </summary>
     public async Task<ElasticsearchClient?> EndpointClientAsync(CancellationToken cancellation)
     {
@@ -86,14 +85,14 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
         return Connections.Client(login, [endpoint], ClusterConnections.Route.Balancer);
     }
 
-    /// <summary>Reads the cluster as a roll sees it. It changes nothing.</summary>
+    /// <summary>Reads the state of the cluster on which a roll bases its decisions. It changes nothing.</summary>
     public Task<Observation> ObserveAsync(CancellationToken cancellation) =>
         ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);
 
     internal async Task<Observation> ObserveAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         await Site.ObserveAsync(goal, await ConnectorAsync(use, cancellation), cancellation);
 
-    /// <summary>Plans a roll to this goal. It changes nothing.</summary>
+    /// <summary>Plans a roll to the given target state. It changes nothing.</summary>
     internal async Task<RollPlan> PlanAsync(Goal goal, ClusterUse use, CancellationToken cancellation) =>
         Planner.PlanRoll(await ObserveAsync(goal, use, cancellation), goal, RollPolicies.For(context.Settings));
 

@@ -5,7 +5,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Cluster;
 
-/// <summary>Waits for the nodes of an embedded AWS that has just been replaced by a newer one.</summary>
+/// <summary>Waits for the nodes to come back after the embedded AWS was restarted with a newer version.</summary>
 internal static class RestartedNodes
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);

@@ -35,7 +35,7 @@ public sealed partial class StageContext
 
     /// <summary>
     /// Verifies that this checkout's embedded AWS responds. The port may be in use by another checkout, whose cluster must not be changed.
-    /// Also resolves <see cref="Settings"/>, as <c>LocalUp</c> does for the commands that follow it.
+    /// Also updates <see cref="Settings"/> with values from the running embedded AWS, such as its base image, as <c>LocalUp</c> does.
     /// </summary>
     /// <exception cref="StageException">The profile is local, and its embedded AWS is not running.</exception>
     /// <returns>True if an outdated embedded AWS was running and has just been replaced by the current version.</returns>

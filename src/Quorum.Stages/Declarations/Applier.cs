@@ -6,14 +6,14 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Applies changes in this order: definitions, users, removals. The receipts, which record what Quorum manages, are written first, so that
-/// nothing left by a killed run looks as if it was created by hand.
+/// Applies the changes from <c>cluster/</c> in this order: definitions, users, removals. It first marks each definition as managed by
+/// Quorum, with a record called a receipt. Otherwise, what a killed run created would later appear to be created by hand.
 /// </summary>
 internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
 {
     private readonly List<string> _warnings = [];
 
-    /// <summary>The removals that the cluster refused. They keep their receipts, so the next run tries again.</summary>
+    /// <summary>The removals that Elasticsearch refused. These definitions stay marked as managed, so the next run tries again.</summary>
     public List<Change> NotRemoved { get; } = [];
 
     /// <returns>Distinct warnings about refused removals, and about definitions that simulated nodes store but do not use.</returns>
@@ -35,8 +35,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <summary>
-    /// Returns the receipt to write before a change. It keeps the hash of the previous file, as evidence that an earlier run applied the
-    /// definition completely.
+    /// Returns the record (receipt) that marks a definition as being changed. It keeps the hash of the last applied file, which shows that
+    /// an earlier run applied the definition completely.
     /// </summary>
     private static Receipt PendingReceipt(Change change)
     {
@@ -72,8 +72,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         var done = new Stack<Change[]>();
         foreach (var step in steps)
         {
-            // Two kinds of step must be undone even if they were refused. A user takes several requests, so it may be partly applied. A
-            // synonym set is stored before the indices try to load it.
+            // A refused step can still leave changes to undo. Applying a user takes several requests, of which some may have succeeded. A
+            // synonym set stays stored even if the indices then fail to load it.
             var why = await TryAsync(step, cancellation);
             if (why is null || step[0].Id.Kind == Kind.User || step[0].Id.Kind == Kind.Synonyms) done.Push(step);
             if (why is null) continue;
@@ -138,7 +138,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         }
         catch (StageException refused) when (refused.InnerException is null)
         {
-            // An exception with an inner exception means that AWS is unreachable. It is not caught, and the next run resumes from here.
+            // Only refusals are caught here. If AWS is unreachable, the exception has an inner exception and stops the run, and the next
+            // run resumes at this step.
             return $"{refused.Message} → {refused.WayOut}";
         }
     }
@@ -176,7 +177,7 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         return new() { ["persistent"] = new JsonObject(settings) };
     }
 
-    /// <param name="receiptOf">Returns a change's receipt, or null to delete the receipt.</param>
+    /// <param name="receiptOf">Returns the record (receipt) that marks a definition as managed by Quorum, or null to delete it.</param>
     private Task WriteReceiptsAsync(
         List<Change> changes, Func<Change, Receipt?> receiptOf, CancellationToken cancellation)
     {

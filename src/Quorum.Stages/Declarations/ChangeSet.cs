@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// The action of a change. <see cref="Release"/> deletes only the receipt, so Quorum stops managing the definition. <see cref="Leave"/>
-/// only reports a manual change.
+/// What Deploy does with a definition. <see cref="Release"/> makes Quorum stop managing the definition, without deleting it.
+/// <see cref="Leave"/> reports a manual change, without reverting it.
 /// </summary>
 internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
 
@@ -36,7 +36,7 @@ internal sealed record Change(
 }
 
 /// <summary>The changes that make a cluster match <c>cluster/</c>. They are computed without sending any request.</summary>
-/// <param name="ByHand">The manually created definitions: they have no file and no receipt, and are not built in.</param>
+/// <param name="ByHand">The manually created definitions: they have no file, were not applied by Quorum, and are not built in.</param>
 internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id> ByHand)
 {
     /// <summary>The cluster's definitions before the changes.</summary>
@@ -55,8 +55,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
-    /// Returns the changes that must wait: the changes that the nodes refuse, and all that depend on them. Removals also wait, because a
-    /// definition that is not updated yet may still use what would be removed. Disabling a login never waits.
+    /// Returns the changes that must wait until after the roll: those that the running nodes refuse, and all that depend on them. Removals
+    /// also wait, because a definition that is not updated yet may still use what would be removed. Disabling a login never waits.
     /// </summary>
     /// <param name="refusals">Messages that contain the word "refuses", followed by the definition's name.</param>
     public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
@@ -79,7 +79,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var logins = Changes.Where(AddsOrRemovesALogin).ToList();
         var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
 
-        // Keep a role that another definition still uses, because that definition is not changed until later.
+        // Do not remove a role yet if another definition uses it. Only logins are changed now, and other definitions follow later.
         var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
         var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
 
@@ -220,8 +220,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     private static string NamedAfter(string profile) =>
-        $"an earlier release of Quorum applied it under this name, but .{profile} in a file name now only selects the profile {profile}; "
-        + "the definition stays in effect until you delete it by hand";
+        $"an earlier Quorum release included the file's profile suffix .{profile} in the name, but this release does not; "
+        + "this old definition stays in effect until you delete it by hand";
 
     private static string KeyNote(Definition user, string fate) =>
         DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";

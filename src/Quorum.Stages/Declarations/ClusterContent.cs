@@ -63,7 +63,9 @@ internal sealed partial class ClusterContent
         return receipt.Stored == Stored.GetValueOrDefault(wanted.Id)?.Hash;
     }
 
-    /// <summary>Reads the definitions and receipts that are needed to detect manual changes. Uses no file of the checkout.</summary>
+    /// <summary>
+    /// Reads the cluster's definitions and Quorum's record of what it applied, to detect manual changes. Uses no file of the checkout.
+    /// </summary>
     public static async Task<ClusterContent> ReadAppliedAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
         var content = new ClusterContent();
@@ -73,7 +75,7 @@ internal sealed partial class ClusterContent
         return content;
     }
 
-    /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
+    /// <returns>Null if <c>cluster/</c> declares nothing and the cluster has no definition that Quorum manages.</returns>
     public static async Task<ClusterContent?> ReadAsync(
         ElasticsearchClient client,
         IReadOnlyList<Definition> declared,
@@ -149,7 +151,8 @@ internal sealed partial class ClusterContent
     }
 
     /// <summary>
-    /// Reads synonym sets. Each set takes one request, so by default only the sets that a file or a receipt refers to are read.
+    /// Reads synonym sets. Each set takes one request, so by default a set is read only if a file refers to it or Quorum applied it
+    /// earlier.
     /// </summary>
     private async Task ReadSynonymsAsync(
         ElasticsearchClient client, IReadOnlyList<Definition> declared, bool all, CancellationToken cancellation)

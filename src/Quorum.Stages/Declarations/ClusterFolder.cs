@@ -24,7 +24,7 @@ internal static class ClusterFolder
         string root, ElasticsearchVersion version, ProfileNames? profiles = null, Findings? findings = null)
     {
         var folder = Path.Combine(root, Name);
-        // A broken link is an error. It must not count as a deleted folder.
+        // A broken symbolic link is an error. Treating it as a deleted cluster/ folder would remove the definitions from the cluster.
         if (!Path.Exists(folder) && new FileInfo(folder).LinkTarget is null) return [];
 
         findings ??= new Findings(Name);
@@ -99,7 +99,7 @@ internal static class ClusterFolder
         {
             using var file = File.OpenRead(Path.Combine(folder, path));
 
-            // An oversized file is still read in part, to report what else is wrong with it.
+            // Read beyond the size limit, so that an oversized file can also be reported as a legacy template if it is one.
             var most = listed.Kind.MaxBytes;
             var bytes = ReadAtMost(file, 4 * most);
             if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
@@ -112,7 +112,7 @@ internal static class ClusterFolder
         }
     }
 
-    /// <summary>Does not rely on the file's length, because a device or a pipe reports none.</summary>
+    /// <summary>Reads a file up to a size limit. It does not rely on the file's length, because a device or a pipe reports none.</summary>
     private static byte[] ReadAtMost(Stream file, int limit)
     {
         using var buffer = MemoryPool<byte>.Shared.Rent(limit);

@@ -42,8 +42,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Chooses the permissions of an application whose entry does not set <c>rights</c>. An application that got the wide permissions from
-    /// an earlier release keeps them. All others get the narrow permissions.
+    /// Chooses the default for an application that does not set <c>rights</c> in <c>users.yml</c>. The default is <c>wide</c> if its role
+    /// already has those permissions from an earlier release, and <c>narrow</c> otherwise.
     /// </summary>
     public static Definition WithKeptPermissions(Definition definition, ClusterContent content)
     {
@@ -86,7 +86,10 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
 
-    /// <summary>Returns the account of a user that has lost Quorum's metadata, if Deploy created an account with a matching name.</summary>
+    /// <summary>
+    /// Finds the account of an Elasticsearch user that has lost Quorum's metadata. The user <c>NAME-a</c> or <c>NAME-b</c> belongs to the
+    /// account <c>NAME</c> if Deploy created that account.
+    /// </summary>
     private static string? AccountOfUnmarked(Definition user, ClusterContent content)
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
@@ -173,7 +176,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject permissions)
             await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);
 
-        // Deploy updates the API keys of all logins afterwards, because a changed role affects them too.
+        // Only the password is handled here. Deploy updates all API keys in a later step, because a changed role also affects keys.
         await _accounts.EnsurePasswordAsync(account, cancellation);
         if (change.ResetsPassword) await ResetPasswordAsync(account.Name, cancellation);
     }

@@ -24,7 +24,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>The Elasticsearch version that the file was validated for, or null if the definition was read from the cluster.</summary>
     public Version? Version { get; init; }
 
-    /// <summary>The users of a stored account that somebody has disabled by hand.</summary>
+    /// <summary>The account's Elasticsearch users that somebody has disabled by hand.</summary>
     public IReadOnlyList<string> DisabledUsers { get; init; } = [];
 
     /// <summary>The account's users that have lost Quorum's metadata because somebody overwrote them with a PUT request.</summary>
@@ -51,9 +51,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     }
 
     /// <summary>
-    /// The definitions that must exist for this definition to work. Three kinds of reference are not included. A pipeline's references may
-    /// be computed or optional. The snapshot policy that a lifecycle policy waits for is checked separately, because it may be Quorum's own
-    /// policy. Synonym sets are checked separately, so that the check also covers a cluster that does not exist yet.
+    /// The definitions that must exist for this definition to work, with three exceptions.
+    /// References in an ingest pipeline are omitted, because they may be computed or optional.
+    /// Synonym sets, and the snapshot policy that a lifecycle policy waits for, are omitted because <c>FitCheck</c> checks them.
     /// </summary>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []

@@ -4,8 +4,8 @@ using Quorum.Declarations.Known;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Recognizes definitions that Elasticsearch and Kibana create for themselves but do not mark as built in. A file may still declare such a
-/// definition. A placeholder that a person has filled in counts as that person's definition.
+/// Recognizes definitions that Elasticsearch and Kibana create for themselves but do not mark as built in. A file in <c>cluster/</c> may
+/// still declare such a definition. Kibana's empty placeholder definitions are included only until somebody edits them.
 /// </summary>
 internal static class ElasticManaged
 {
@@ -22,11 +22,11 @@ internal static class ElasticManaged
         if (stored.Id.Kind == Kind.Setting) return OwnSettings.Has(name);
         if (Unmarked.Has(name) || CallsItselfInternal(stored.Body)) return true;
 
-        // Users also choose these names, so a matching name alone is not enough.
+        // A user's definition can have the same name as one of Elastic's, so check the content too.
         return BuiltIns.ManagedNames.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
     }
 
-    // _meta.managed alone is not enough, because other projects set it too, and a copied definition keeps it.
+    // _meta.managed does not prove that Elastic created a definition: other projects set it too, and a user's copy keeps it.
     private static bool CallsItselfInternal(JsonNode body)
     {
         var description = $"{body["description"]} {body["_meta"]?["description"]}";

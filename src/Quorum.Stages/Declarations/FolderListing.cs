@@ -115,7 +115,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         var plain = Array.Find(Kind.InOrder, kind => kind.IsPlain(path));
         if (plain is null && !EndsIn(Extensions, path))
-            return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of the folder";
+            return "end its name with .json, .jsonc, .yml or .yaml (.md for a note), or move it out of cluster/";
 
         var profileFolder = parts.SkipLast(1).FirstOrDefault(profiles.Known.Contains);
         if (profileFolder is not null)
@@ -126,7 +126,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
 
         if (plain is not null)
             return $"if it is a {plain.Noun}, move it to {plain.Folder}/; if it is a note, end its name with .md; "
-                + "otherwise move it out of the folder";
+                + "otherwise move it out of cluster/";
 
         if (parts is [var name] && Array.Find(Kind.InOrder, kind => kind.Folder == name) is { } meant) return OneFileForEach(meant);
 
@@ -138,7 +138,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
 
-        // Report a typo only if the file also exists without the suffix, because many suffixes resemble a profile name by chance.
+        // Many file suffixes resemble a profile name by chance. Treat a suffix as a misspelt profile only if the same file name also exists
+        // without the suffix.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
         var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
         var meant = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);

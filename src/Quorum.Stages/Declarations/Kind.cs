@@ -59,7 +59,7 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
             var body = unwrapped!.DeepClone().AsObject();
             foreach (var added in SetByElasticsearch) body.Remove(added);
 
-            // The PUT of a lifecycle policy needs the wrapper.
+            // The PUT request for a lifecycle policy needs the outer "policy" field.
             if (this == Ilm) body = new JsonObject { ["policy"] = body };
             yield return new(new(this, name), body);
         }

@@ -33,7 +33,10 @@ internal sealed class Objections
 
     public List<string> Warnings { get; } = [];
 
-    /// <summary>The list for problems that depend on the cluster's state. They are only warnings if the cluster was not queried.</summary>
+    /// <summary>
+    /// The list that collects problems which depend on the cluster's state: the errors if the cluster was queried, and otherwise the
+    /// warnings.
+    /// </summary>
     private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
 
     private void Check(Definition definition, Dictionary<Id, Definition> present)

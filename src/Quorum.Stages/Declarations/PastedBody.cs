@@ -23,7 +23,7 @@ internal static class PastedBody
             return null;
         }
 
-        // A lifecycle policy keeps its wrapper in a PUT.
+        // The PUT request for a lifecycle policy keeps the outer "policy" field.
         var wrapper = kind == Kind.Ilm ? null : kind.Wrapper;
         var body = wrapper is not null && entry[wrapper] is JsonObject inner ? inner : entry;
 
@@ -55,7 +55,7 @@ internal static class PastedBody
             body,
             "this is a legacy template, for PUT _template",
             "rename order to priority, and move settings, mappings and aliases below \"template\"; "
-            + "note that only one index template applies to an index");
+            + "note that index templates, unlike legacy templates, are not merged when several match an index");
         return true;
     }
 

@@ -11,18 +11,20 @@ internal sealed record Receipt(Id Id, bool Made, string Declared = Receipt.Pendi
 {
     public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
 
-    /// <summary>Replaces the file's hash when the file was deleted but its definition had to stay in the cluster.</summary>
+    /// <summary>
+    /// The value that is recorded instead of a file's hash if the file was deleted but its definition had to stay in the cluster.
+    /// </summary>
     public const string NoFile = "no-file";
 
     public string Text => $"{Id.Kind.Folder} {(Made ? "made" : "adopted")} {Declared} {Stored} {Id.Name}";
 
     /// <summary>
-    /// Returns the name of the cluster setting that stores a receipt. The name uses a hash, because template names allow characters that
-    /// setting names do not.
+    /// Returns the name of the cluster setting that records what Quorum last applied for a definition. The name uses a hash, because
+    /// template names allow characters that setting names do not.
     /// </summary>
     public static string SettingOf(Id id) => Prefix + JsonTree.Hash($"{id.Kind.Folder}/{id.Name}");
 
-    /// <returns>Null if this version does not know the receipt's format or kind.</returns>
+    /// <returns>Null if this Quorum release does not know the text's format or its kind of definition.</returns>
     public static Receipt? Parse(string text)
     {
         if (text.Split(' ', 5) is not [var folder, var origin, var declared, var stored, var name]) return null;

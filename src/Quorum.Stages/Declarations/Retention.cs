@@ -52,7 +52,7 @@ internal static class Retention
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
         if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 
-        // A setting never counts as new, because its default applied before.
+        // A newly declared cluster setting counts as a change, because the setting's default value applied before.
         var isNew = before is null && id.Kind != Kind.Setting;
         return
             from path in Limits.Keys.Append(PolicyName)

@@ -164,7 +164,8 @@ internal sealed class SourceFile(TextFile file, Findings findings)
         !node.Tag.IsEmpty && node.Tag.Value is not (YamlScalar.TagPrefix + "map" or YamlScalar.TagPrefix + "seq");
 
     private void WarnOfLeadingZeros(long line) =>
-        findings.Warn(file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete them, or {QuoteIt}");
+        findings.Warn(
+            file.Path, (int)line, "this value is read as a number, and loses its leading zeros", $"delete the zeros, or {QuoteIt}");
 
     private JsonObject ReadYamlMapping(IParser parser)
     {

@@ -35,7 +35,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
         {
-            // Continue, because this command may be about to repair the connection to the nodes.
+            // Ignore the failure, because the running command may be about to repair the connection to the nodes.
         }
     }
 
@@ -88,7 +88,8 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     }
 
     /// <summary>
-    /// Returns the logins to try, since any one password may have been lost too. For a cluster without security, the only entry is null.
+    /// Returns several logins to try, because a password may also be missing from SSM. For a cluster without security, the only entry is
+    /// null.
     /// </summary>
     private static async Task<List<ClusterLogin?>> LoginsAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)

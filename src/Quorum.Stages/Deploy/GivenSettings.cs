@@ -85,7 +85,8 @@ public static class GivenSettings
         var file = ParameterFile.NameOf(settings.Profile);
         if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
 
-        yield return $"{file} is read only with --profile {settings.Profile}, so the local cluster has two configurations. "
+        yield return $"{file} is read only with --profile {settings.Profile}, "
+            + "so runs with and without that option configure the same local cluster differently. "
             + $"Move its values to {ParameterFile.Common}, or give the file another name and use that profile";
     }
 

@@ -10,8 +10,8 @@ using Quorum.Running;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Applies changes in <c>cluster/</c> even when the roll is slow or blocked. Added and removed logins are applied before the roll, which
-/// may take hours or be cancelled. If a slot blocks the roll, the other changes are applied too, but the run still fails.
+/// Applies changes in <c>cluster/</c> even when the roll is slow or blocked. Logins are added and removed before the roll, because the roll
+/// may take hours or be cancelled. If a slot blocks the roll, the rest of <c>cluster/</c> is applied before the run fails.
 /// </summary>
 internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {

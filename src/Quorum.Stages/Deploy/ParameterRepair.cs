@@ -70,7 +70,7 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // Do not fail: the nodes may be down only because they need the parameters that were just restored.
-            progress.Report(new("passwords", "the next Deploy sets them", Detail: unreachable.Message));
+            progress.Report(new("passwords", "not set in Elasticsearch until the next Deploy", Detail: unreachable.Message));
         }
     }
 }

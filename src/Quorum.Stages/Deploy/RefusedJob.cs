@@ -23,12 +23,13 @@ internal static class RefusedJob
         public override Effect Effect => Effect.ChangesCluster;
 
         /// <summary>
-        /// False, because no build target exists to resume this command. If it is interrupted, the next CI job completes the work.
+        /// False, so that an interrupted run is not recorded as unfinished. No build target could resume it, and the next CI job completes
+        /// the work anyway.
         /// </summary>
         public override bool IsRecorded => false;
 
         public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
-            Task.FromResult(StageOutcome.Planned(Name, "would apply the logins that this branch has removed or added"));
+            Task.FromResult(StageOutcome.Planned(Name, "would add and remove logins as changed on this branch"));
 
         public override async Task<StageOutcome> RunAsync(CommandRun run)
         {

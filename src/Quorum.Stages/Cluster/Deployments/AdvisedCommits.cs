@@ -16,18 +16,18 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
     public DeployedCheckout ToFinish(DeployedCommit unfinished)
     {
-        // The record of unfinished work has only the commit id. The records of the nodes and the stack also show whether uncommitted edits
-        // were deployed.
+        // An unfinished command records only its commit id. Prefer the entry for that commit in the nodes' or the stack's deployment
+        // record, which also shows whether uncommitted edits were deployed.
         var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
         var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
-        // The checkout that started the deployment can finish it even without edited files, because the advice repeats the command-line
-        // options.
+        // A deployment also counts as edited if it only used command-line options. The advice repeats those options, so the checkout that
+        // started the deployment can finish it even if it has no uncommitted files.
         var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
         return new(commit, commit) { Here = Here };
     }
 
-    /// <param name="basePart">The deployed part whose commit should be deployed again.</param>
+    /// <param name="basePart">The part of the cluster, such as its nodes, whose commit should be deployed again.</param>
     public DeployedCheckout ToRepeat(DeployedPart basePart)
     {
         var stack = deployed.Stack is { Commit: not null } recorded ? recorded : basePart;
@@ -37,7 +37,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
         var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(basePart, stack, "infra");
 
-        // After a failed roll, keeping the current stack could repeat the failure, because the stack determines the nodes' heap and roles.
+        // The stack sets the nodes' heap and roles, so a stack change may be why a roll failed. In that case, deploying an older commit on
+        // the current stack could fail again.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
         var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(basePart, definitions, "cluster");
 
@@ -59,7 +60,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var head = _checkout.Head();
         if (head is null || _checkout.IsReachable(source.Id) || source.Id == Here) return source.Id;
 
-        // A missing commit of the main branch may simply not be fetched yet. That is ruled out only in a workflow with a full clone.
+        // If this clone lacks a commit of the main branch, assume that the user can still fetch it. Only a workflow with a full clone can
+        // be sure that the commit no longer exists.
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
@@ -67,8 +69,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Finds the uncommitted edits that were deployed. Returns the original commit if this checkout still has the edits, and otherwise a
-    /// later commit that contains exactly these edits.
+    /// Returns the commit to check out for a deployment that included uncommitted edits. This is the deployed commit if this checkout still
+    /// has the edits, and otherwise a later commit that adds exactly these edits.
     /// </summary>
     private string? WithItsEdits(DeployedCommit source)
     {
@@ -80,7 +82,10 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
-    /// <summary>Returns whether the second part may include changes to this folder that are missing from the first part's commit.</summary>
+    /// <summary>
+    /// Returns whether <paramref name="other"/> may have been deployed with changes to the folder that the commit of
+    /// <paramref name="basePart"/> lacks.
+    /// </summary>
     private bool Lacks(DeployedPart basePart, DeployedPart? other, string folder)
     {
         if (basePart.Commit is not { } own || other?.Commit is not { } theirs || AreOfOneSource(basePart, other)) return false;
@@ -89,8 +94,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Returns the hash of the stack options that a part was deployed with. Only the nodes' record stores this hash, so it is known only
-    /// for parts with the same commit and edits as the nodes.
+    /// Returns the hash of the stack options in the checkout that deployed a part of the cluster. Quorum records this hash only for the
+    /// nodes, so the result is null unless the part was deployed from the same commit and edits as the nodes.
     /// </summary>
     private string? OptionsOf(DeployedPart basePart) =>
         deployed.Nodes is { } nodes && AreOfOneSource(basePart, nodes) ? nodes.OnStack : null;
@@ -99,8 +104,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
 
     /// <summary>
-    /// Returns the Quorum release that deployed a part, or null for a release before 1.3.0. Those releases record no content hash and do
-    /// not update the release number.
+    /// Returns the Quorum release that deployed a part of the cluster. Returns null if the part has no content hash, which means that a
+    /// release before 1.3.0 deployed it and left the recorded release number out of date.
     /// </summary>
     private static string? ReleaseOf(DeployedPart part) => part.Content is null ? null : part.Release;
 }

@@ -15,7 +15,10 @@ internal sealed record DeployedPart(string? Content = null, string? From = null,
     [JsonIgnore]
     public DeployedCommit? Commit => DeployedCommit.Parse(From);
 
-    /// <summary>The id of the part's manifest in the history. Null if a release before 1.4.0 deployed the part.</summary>
+    /// <summary>
+    /// The id of the manifest (the list of deployed settings and files) in the deployment history. Null if a release before 1.4.0 deployed
+    /// this part of the cluster.
+    /// </summary>
     public string? Manifest { get; init; }
 
     /// <summary>The id of the roll that deployed this configuration. Set only for the nodes.</summary>
@@ -56,7 +59,8 @@ internal sealed record Deployed
     public DeployedPart? Rejected { get; init; }
 
     /// <summary>
-    /// The node configuration that <c>Rollback</c> restored. Comparing it with the rejected configuration gives the rejected changes.
+    /// The node configuration that <c>Rollback</c> restored. Quorum compares it with the configuration that <c>Rollback</c> replaced, to
+    /// find out which changes were rolled back.
     /// </summary>
     public DeployedPart? BeforeRejected { get; init; }
 
@@ -77,7 +81,7 @@ internal sealed record Deployed
     [JsonIgnore]
     public bool IsDamaged { get; init; }
 
-    /// <summary>The ids of the manifests that the parts refer to.</summary>
+    /// <summary>The ids of the manifests (lists of deployed settings and files) that this record refers to.</summary>
     [JsonIgnore]
     public IEnumerable<string> Manifests => ManifestsOf(Stack, Nodes, Definitions, Kibana, FormerNodes, Tried, Rejected, BeforeRejected);
 
@@ -89,9 +93,9 @@ internal sealed record Deployed
         _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
         { Commit: { } from } =>
             $"the nodes were rolled back from commit {from.Commit}, "
-                + "and the rollback stays in effect until you revert or correct a rolled-back change in the repository",
+                + "and the rollback stays in effect until you revert or correct the faulty change in the repository",
         _ => "the nodes were rolled back, "
-            + "and the rollback stays in effect until you revert or correct a rolled-back change in the repository",
+            + "and the rollback stays in effect until you revert or correct the faulty change in the repository",
     };
 
     public static IEnumerable<string> ManifestsOf(params DeployedPart?[] parts) => parts.Select(part => part?.Manifest).OfType<string>();

@@ -45,8 +45,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (unfinished is not null) facts[0] += ", only partly deployed";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
-        // While a rollback is in effect, a deployment skips the nodes. It is therefore safe to redeploy the commit that cluster/ was
-        // deployed from.
+        // While a rollback is in effect, advise the commit that cluster/ was deployed from. Deploying that commit cannot undo the rollback,
+        // because Deploy then leaves the nodes unchanged.
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);
@@ -57,7 +57,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         var baseCommit = unfinished ?? part!.Commit!;
         var available = commits.Available(baseCommit);
         if (available is null && baseCommit != nodes)
-            facts.Add($"cluster/ is from commit {Checkout.Short(baseCommit.Id)}, which no branch has");
+            facts.Add($"cluster/ was deployed from commit {Checkout.Short(baseCommit.Id)}, which is not on any branch");
 
         IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
             ? Distances(checkout, nodes.Id, main.Name)

@@ -10,8 +10,8 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Reads and writes <see cref="Deployed"/> and the deployment history. It also updates the single commit record that older Quorum releases
-/// use, so that their commit check keeps working. Only the lock holder may write.
+/// Reads and writes <see cref="Deployed"/> and the deployment history. It also updates the SSM parameter from which older Quorum releases
+/// read the deployed commit. Only the run that holds the cluster's lock may write.
 /// </summary>
 internal sealed class DeployedStore(RecordStore records, QuorumSettings settings, IClock clock, Facts facts)
 {
@@ -40,13 +40,13 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var record = await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
         if (record.History.Damage is null) return record;
 
-        // The history may only look damaged because another run rewrote it during this unlocked read, so read it once more.
+        // This read takes no lock, so a concurrent write by another run can make the history appear damaged. Read it once more.
         facts.Discard();
         return await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
     }
 
-    /// <param name="isDone">False for the call before the stack update. That call is needed because an update can increase a retention
-    /// period and then fail.</param>
+    /// <param name="isDone">False before the stack update, and true after it. The stack is also recorded beforehand because an update that
+    /// fails may already have applied some changes, such as a longer retention period.</param>
     public Task NoteStackAsync(Manifest manifest, bool isDone, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -59,8 +59,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Stack);
 
     /// <summary>
-    /// Records the deployment. Call this before applying anything, so that an older checkout cannot restore what an interrupted run has
-    /// already revoked.
+    /// Records that this checkout deploys <c>cluster/</c>. Call this before applying anything. If the run then revokes access and is
+    /// interrupted, an older checkout is still recognized as outdated, and cannot grant that access again.
     /// </summary>
     public Task NoteDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation) => ChangeAsync(
         now =>
@@ -73,8 +73,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Definitions);
 
     /// <inheritdoc cref="NoteDefinitionsAsync"/>
-    /// <param name="keepsEarlier">True to keep an interrupted deployment's commit on record, because this checkout lacks that deployment's
-    /// logins.</param>
+    /// <param name="keepsEarlier">True if an interrupted deployment made login changes that this checkout lacks. That deployment's commit
+    /// then stays in the record.</param>
     public Task NoteLoginsAsync(string content, bool keepsEarlier, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -97,18 +97,21 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         ? ChangeAsync(now => now with { History = now.History.With(amend(entry)) }, cancellation)
         : Task.CompletedTask;
 
-    /// <summary>Creates the record of a part that this checkout deploys. Outside a git repository, the last known commit is kept.</summary>
+    /// <summary>
+    /// Creates the deployment record for one part of the cluster, with this checkout's commit. Outside a git repository, the previously
+    /// recorded commit is kept.
+    /// </summary>
     public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
     {
         var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit);
         return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own) { Manifest = manifest?.Id };
     }
 
-    /// <summary>Returns the number of this run's open history entry, or otherwise the next free number.</summary>
+    /// <summary>Returns the number of this run's unfinished history entry, or the next free number if there is no such entry.</summary>
     public int NumberIn(Deployed deployed) => Entry is { Result: null } open ? open.Number : (deployed.History?.Last ?? 0) + 1;
 
-    /// <summary>Applies one step to the record, and writes only what has changed.</summary>
-    /// <param name="mirrored">Selects the part whose commit is copied to the record that older Quorum releases read.</param>
+    /// <summary>Applies a change to the record of what is deployed, and writes only the SSM parameters that differ.</summary>
+    /// <param name="mirrored">Selects the part of the cluster whose commit is also stored for older Quorum releases to read.</param>
     public async Task ChangeAsync(
         Func<DeploymentRecord, DeploymentRecord> step, CancellationToken cancellation, Func<Deployed, DeployedPart?>? mirrored = null)
     {
@@ -167,8 +170,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
-        // An older Quorum release deployed last, and it always deploys all parts together. The recorded release numbers are kept, so that
-        // the next update can tell what the older release reverted.
+        // An older Quorum release ran the last deployment. Such a release deploys everything at once, so its commit applies to the stack,
+        // the nodes and cluster/. Keep the newer release's number, so that the next update can tell which release's changes were reverted.
         DeployedPart? FromOlderRelease(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed
         {

@@ -13,7 +13,7 @@ internal sealed record HistoryEntry(int Number, DateTimeOffset At, string By, st
     /// <summary>The outcome of the run. Null if it is still running or was interrupted.</summary>
     public string? Result { get; init; }
 
-    /// <summary>The ids of the manifests that were deployed, or were being deployed, when the run stopped.</summary>
+    /// <summary>The ids of the manifests (lists of settings and files) that were fully or partly deployed when the run stopped.</summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
 
     /// <summary>The nodes' image, referenced by digest. Null if the run did not finish a roll.</summary>
@@ -83,7 +83,7 @@ internal sealed record DeploymentHistory
         return this with { Deployments = [.. entries.OrderBy(each => each.Number).TakeLast(MostEntries)] };
     }
 
-    /// <summary>Removes the manifests that no history entry or deployed part refers to.</summary>
+    /// <summary>Removes the manifests (lists of deployed settings and files) that no past or current deployment refers to.</summary>
     public DeploymentHistory Pruned(Deployed deployed)
     {
         var used = deployed.Manifests.Concat(Deployments.SelectMany(entry => entry.Parts)).ToHashSet();

@@ -8,7 +8,9 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
 
     public DeploymentRecord Listing(params IEnumerable<string> changes) => this with { Changes = [.. Changes ?? [], .. changes] };
 
-    /// <summary>Stores a part's new manifest, and lists how it differs from the previous manifest.</summary>
+    /// <summary>
+    /// Stores the new list of settings and files for one part of the cluster, and notes how it differs from the previous list.
+    /// </summary>
     public DeploymentRecord Replacing(DeployedPart? before, Manifest manifest)
     {
         var next = this with { History = History.With(manifest) };
@@ -17,8 +19,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>Records that a roll has deployed this configuration to every node.</summary>
-    /// <param name="keepsRollback">True to keep a rollback in effect, because the rejected changes are absent from this checkout but still
-    /// on the main branch.</param>
+    /// <param name="keepsRollback">True to keep an earlier rollback in effect. This is needed if this checkout lacks the rolled-back
+    /// commit, because a deployment from the main branch could still bring that commit back.</param>
     public DeploymentRecord WithNodes(DeployedPart nodes, bool keepsRollback)
     {
         var isNew = nodes.Content != Deployed.Nodes?.Content;
@@ -36,7 +38,7 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
         return (this with { Deployed = deployed, History = History with { RejectedSecrets = secrets } }).WithFinishedRoll();
     }
 
-    /// <summary>Records the start of a rollback to this point.</summary>
+    /// <summary>Records that a rollback to the given task definition revisions has started.</summary>
     /// <param name="secrets">The secure settings that the rollback removes from the nodes, although they remain in SSM.</param>
     public DeploymentRecord WithRollback(RollbackPoint point, IReadOnlyDictionary<string, long> secrets)
     {
@@ -58,8 +60,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>
-    /// Resets a secure setting's rejected version to 0, which never occurs in SSM. A recreated parameter restarts at version 1, so its new
-    /// value could otherwise be mistaken for the rejected one.
+    /// Forgets which version of a secure setting was rolled back, by recording version 0, which SSM never uses. A recreated parameter
+    /// restarts at version 1, so its new value could otherwise be mistaken for the rolled-back value.
     /// </summary>
     public DeploymentRecord WithSecretStoredAgain(string setting)
     {

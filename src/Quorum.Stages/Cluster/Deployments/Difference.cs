@@ -1,9 +1,11 @@
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>The kind of a manifest item. The member names are stored in the history, so they must not change.</summary>
+/// <summary>The kind of a deployed item. The member names are stored in the deployment history, so they must not change.</summary>
 internal enum ItemKind
 {
-    /// <summary>A build parameter, or a key of <c>InfraOptions</c>. It is absent only if the deploying release does not have it.</summary>
+    /// <summary>
+    /// A build parameter, or a key of <c>InfraOptions</c>. A deployment records every setting that its Quorum release knows.
+    /// </summary>
     Setting,
 
     /// <summary>A key of <c>NodeGroups</c>.</summary>
@@ -13,7 +15,7 @@ internal enum ItemKind
     /// <summary>A setting of <c>elasticsearch.yml</c>.</summary>
     NodeSetting,
 
-    /// <summary>The heap or the attributes that a group's nodes get from the settings.</summary>
+    /// <summary>The heap size or node attributes of a node group, which are derived from the profile's settings.</summary>
     Task,
 
     /// <summary>Node properties that a rollback never changes, such as the node count, roles and instance type.</summary>

@@ -10,7 +10,7 @@ namespace Quorum.Cluster.Deployments;
 
 /// <summary>Identifies the SSM parameters that hold the deployment history.</summary>
 /// <param name="Copy">Which of the two alternating copies is current: "a" or "b".</param>
-/// <param name="Hash">The hash of the chunks' text.</param>
+/// <param name="Hash">The hash of the text in those parameters.</param>
 /// <param name="Last">The number of the last deployment, so that the count survives a damaged history.</param>
 internal sealed record HistoryPointer(string Copy, int Chunks, string Hash, int Last = 0);
 
@@ -20,7 +20,9 @@ internal sealed record HistoryPointer(string Copy, int Chunks, string Hash, int 
 /// </summary>
 internal sealed class HistoryStore(RecordStore records)
 {
-    /// <summary>Limits the reads that a damaged pointer can cause. A history of 20 deployments needs far fewer chunks.</summary>
+    /// <summary>
+    /// The maximum number of SSM parameters to read, in case the stored count is corrupt. A history of 20 deployments needs far fewer.
+    /// </summary>
     private const int MostChunks = 2000;
 
     private (string Hash, DeploymentHistory History)? _known;
@@ -42,7 +44,7 @@ internal sealed class HistoryStore(RecordStore records)
         return history;
     }
 
-    /// <param name="present">The pointer that is stored now.</param>
+    /// <param name="present">Identifies the SSM parameters that hold the current history.</param>
     public async Task<HistoryPointer> WriteAsync(DeploymentHistory history, HistoryPointer? present, CancellationToken cancellation)
     {
         var text = Pack(JsonSerializer.Serialize(history, Format));
@@ -62,7 +64,7 @@ internal sealed class HistoryStore(RecordStore records)
     private static IEnumerable<string> ChunksOf(HistoryPointer pointer) =>
         Enumerable.Range(1, pointer.Chunks).Select(number => $"{RecordName.History}/{pointer.Copy}/{number}");
 
-    // Brotli is used instead of gzip because its larger window spans many manifests, so similar manifests take almost no extra space.
+    // Successive deployments record nearly the same data. Brotli's window, unlike gzip's, is large enough to compress the repeats.
     private static string Pack(string json)
     {
         using var packed = new MemoryStream();

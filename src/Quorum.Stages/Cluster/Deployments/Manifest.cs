@@ -11,7 +11,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 
     public static Manifest Empty { get; } = new([]);
 
-    /// <summary>A hash of all items, which is the manifest's key in the history.</summary>
+    /// <summary>A hash of all deployed items. The deployment history stores the list of items under this key.</summary>
     public string Id => field ??= ShortHash.Of(ToStored().Select(item => $"{item.Key}={item.Value}"));
 
     public string? this[Item item] => _values.GetValueOrDefault(item);
@@ -24,7 +24,7 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
     public static Manifest OfSecrets(IEnumerable<KeyValuePair<string, long>> versions) =>
         new(versions.Select(secret => (new Item(ItemKind.Secret, secret.Key), $"{secret.Value}")));
 
-    /// <summary>Parses a stored manifest, ignoring item kinds that a later release has added.</summary>
+    /// <summary>Parses a stored list of deployed items, ignoring item kinds that a later Quorum release has added.</summary>
     public static Manifest FromStored(IReadOnlyDictionary<string, string> stored) => new(
         from item in stored
         let words = item.Key.Split(' ', 2)
@@ -35,7 +35,8 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
         new(_values.ToDictionary(item => $"{item.Key.Kind} {item.Key.Name}", item => item.Value), StringComparer.Ordinal);
 
     /// <summary>
-    /// Lists the differences from another manifest. A setting that exists in only one of the two Quorum releases is ignored.
+    /// Lists the items that differ in the next deployment. If different Quorum releases ran the two deployments, a setting that only one
+    /// release knows is ignored.
     /// </summary>
     public List<Difference> ChangesTo(Manifest next) =>
     [

@@ -19,8 +19,8 @@ internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem
         Warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
 
     /// <summary>
-    /// The text that <c>nightly-issue.sh</c> reads. It is empty if nothing is due but some items could not be read, so that the script does
-    /// not close an open issue.
+    /// The text from which <c>nightly-issue.sh</c> updates the GitHub issue about expiring items. If nothing is due but the check was
+    /// incomplete, the text is empty, which makes the script leave an open issue open.
     /// </summary>
     public string ForTheIssue
     {

@@ -5,7 +5,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster.Records;
 
-/// <summary>A run's reentrant hold on the cluster lock. The outermost hold acquires and releases the lock.</summary>
+/// <summary>Holds the cluster lock for a run. Calls can be nested, and only the outermost call acquires and releases the lock.</summary>
 internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 {
     private readonly LockOwner _owner = new(
@@ -62,8 +62,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     }
 
     /// <summary>
-    /// Verifies that this run still holds the lock. Call it before stopping a node without the ECS or EC2 client, because only those
-    /// clients check the lock automatically.
+    /// Verifies that this run still holds the lock. Quorum's ECS and EC2 clients do this automatically, so call this method only before
+    /// stopping a node in some other way.
     /// </summary>
     /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
     public async Task RequireTermAsync()

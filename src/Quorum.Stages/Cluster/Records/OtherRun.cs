@@ -7,7 +7,7 @@ namespace Quorum.Cluster.Records;
 /// <summary>Another run that holds the cluster's lock.</summary>
 internal sealed class OtherRun(StageContext context)
 {
-    /// <summary>The maximum wait for the other run. It leaves the nightly job, which is limited to 30 minutes, time to report.</summary>
+    /// <summary>The maximum wait for the other run. It is short enough for the nightly job to report within its 30-minute limit.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);

@@ -65,8 +65,8 @@ internal sealed class SsmLock(RecordStore records)
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
 
-        // Skip writes that lost a race, which are those that do not directly follow the version their writer read. If SSM no longer has the
-        // earlier versions, such a write holds the lock until it expires.
+        // Go back through the parameter's versions to the last valid write. A write is invalid if another run wrote between the writer's
+        // read and its write. If SSM no longer has the earlier versions, the invalid write counts as the lock until it expires.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);

@@ -69,7 +69,7 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
         var cas = await NeedAsync(names.TrustedCas, $"recreate the parameter: {Advice.ProvisionInfra}", cancellation);
         var (user, parameter) = await UserAsync(use, cancellation);
         var wayOut = user == Superuser
-            ? $"set a new password through Quorum's rescue login: {Advice.ProvisionInfra}"
+            ? $"let Quorum set a new password, using its rescue login (an emergency superuser): {Advice.ProvisionInfra}"
             : $"create new passwords: {Advice.RotateSecrets}";
         return new(user, parameter, names.TrustedCas, cas, await NeedAsync(parameter, wayOut, cancellation));
     }

@@ -49,12 +49,13 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 }
 
 /// <summary>
-/// The roles of the pipeline's users. They list individual actions, because most named privileges grant more than their name suggests. An
-/// action name matches as a prefix, and unknown actions are harmless. The end-to-end test role-actions verifies the roles on a real node.
+/// The Elasticsearch roles of Quorum's own users. They list individual actions, because most named privileges grant more than their name
+/// suggests. Elasticsearch matches an action name as a prefix, and accepts unknown actions. The end-to-end test <c>role-actions</c>
+/// verifies the roles on a real node.
 /// </summary>
 public static class ClusterRoles
 {
-    /// <summary>Prefix of the pipeline's own indices (write proof, write probe, restore drill).</summary>
+    /// <summary>The pattern of the indices that Quorum creates for its test writes and test restores.</summary>
     private const string OwnIndices = "quorum-*";
 
     // The monitor privilege and the pending tasks action are avoided. Both allow listing running tasks, which can expose documents that are
@@ -104,17 +105,17 @@ public static class ClusterRoles
         "indices:admin/data_stream/lifecycle/get", "indices:admin/data_stream/lifecycle/explain",
     ];
 
-    // The deploy user cannot create templates or ingest pipelines. A template could give the team's indices a quorum-* alias that this user
-    // may read, and a pipeline could change their documents.
+    // The deploy user must not create templates or ingest pipelines. It may read quorum-*, so a template that adds a quorum-* alias would
+    // let it read the team's indices. A pipeline would let it change the team's documents.
     private static readonly string[] Deploying =
     [
         "cluster:admin/settings/update", // to restrict allocation while a slot restarts, and to enable it again
-        "cluster:admin/reroute", // to retry shard allocations that failed on a rejected image
+        "cluster:admin/reroute", // to retry shard allocations that failed while a node ran a faulty image
         "cluster:admin/shutdown/create", "cluster:admin/shutdown/delete", // to keep a restarting slot's shards from being rebuilt
         "cluster:admin/voting_config/*", // to exclude a master from voting before it leaves
         "cluster:admin/repository/put", "cluster:admin/repository/verify",
         "cluster:admin/repository/delete", // to unregister a second repository that is no longer used, keeping its files
-        "cluster:admin/snapshot/create", // restore and mount are excluded, because they could expose any index under a quorum-* name
+        "cluster:admin/snapshot/create", // no restore or mount: the user could restore any index as quorum-* and then read it
         "cluster:admin/slm/put", "cluster:admin/slm/delete", // to manage Quorum's snapshot policies and those declared in cluster/
     ];
 
@@ -151,16 +152,16 @@ public static class ClusterRoles
                 new("*", [.. MonitoringIndices, "indices:data/read/*", "indices:admin/refresh"]),
                 new(OwnIndices, ["indices:admin/delete"]),
             ])),
-        // This role is minimal, because every slot's instance can read its user's password.
+        // The metrics role has minimal privileges, because every slot's instance can read the metrics user's password.
         (ClusterUse.Metrics, new("quorum_metrics", [.. Measuring, "cluster:admin/snapshot/get"], [])),
     ];
 
-    /// <summary>Returns the purpose's name, such as <c>deploy</c>, as it appears in SSM paths and user names.</summary>
+    /// <summary>Returns the name of a login's purpose, such as <c>deploy</c>, as it appears in SSM paths and user names.</summary>
     public static string Of(ClusterUse use) => $"{use}".ToLowerInvariant();
 
     /// <summary>
-    /// Returns the two users that alternate for a purpose. A rotation gives the new password to the inactive user, so that both passwords
-    /// work while clients switch.
+    /// Returns the two Elasticsearch users behind one of Quorum's logins, of which one is in use at a time. A rotation gives the new
+    /// password to the unused user, so that both passwords work while clients switch.
     /// </summary>
     public static (string A, string B) Users(ClusterUse use) => ($"quorum-{Of(use)}-a", $"quorum-{Of(use)}-b");
 }

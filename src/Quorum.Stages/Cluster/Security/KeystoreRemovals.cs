@@ -53,7 +53,8 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
     private string ParameterOf(string entry) => $"{names.Path}/{entry.Split('=')[0]}";
 
     /// <summary>
-    /// Reads only entries that name the team's secure settings, so that a damaged record cannot cause other parameters to be deleted.
+    /// Reads the list of SSM parameters that await deletion. Entries other than the team's secure settings are ignored, so that a damaged
+    /// list cannot cause other parameters to be deleted.
     /// </summary>
     private async Task<List<string>> ReadAsync(CancellationToken cancellation)
     {

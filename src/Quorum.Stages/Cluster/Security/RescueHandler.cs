@@ -6,8 +6,8 @@ using Quorum.Foundation;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Retries a request with the <see cref="RescueLogin"/> if a node rejected it while the security index is unavailable. Other rejections are
-/// not retried, so that a wrong password is noticed.
+/// Retries a request as the file realm superuser (<see cref="RescueLogin"/>) if a node rejected the request while the security index is
+/// unavailable. Other rejections are not retried, so that a wrong password is noticed.
 /// </summary>
 /// <param name="reach">Returns a handler that uses the rescue login, or null if the cluster has none.</param>
 internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : DelegatingHandler
@@ -58,7 +58,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
             (await response.Content.ReadAsStringAsync(cancellation)).Contains(words, StringComparison.Ordinal);
     }
 
-    /// <returns>A client with the rescue login if that login is needed and works on this node, and otherwise null.</returns>
+    /// <returns>A client that logs in as the file realm superuser, or null if that login is not needed or fails on this node.</returns>
     private async Task<HttpMessageInvoker?> RescueAsync(Uri node, CancellationToken cancellation)
     {
         try
@@ -76,8 +76,8 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
-            // This failure is expected for the nightly job's role and for a slot that acts as the bastion. Neither may read the rescue
-            // password.
+            // This failure is expected with the IAM role of the nightly job, or of a slot that acts as the bastion. Neither role may read
+            // the password of the file realm superuser.
             return null;
         }
     }
@@ -86,7 +86,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     {
         var indices = view["routing_table"]?["indices"] as JsonObject ?? [];
 
-        // Without a master, the index counts as unavailable, because the node's routing table may list copies that are gone.
+        // Without a master, treat the security index as unavailable, because the node's routing table may list copies that are gone.
         return indices.Any(index => view["master_node"] is null || !HasActiveCopy(index.Value!));
     }
 

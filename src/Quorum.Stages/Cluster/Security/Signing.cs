@@ -13,15 +13,15 @@ internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeO
     /// <summary>Certificates are backdated by this much, for instances whose clock is slightly behind.</summary>
     public static readonly TimeSpan Skew = TimeSpan.FromHours(1);
 
-    /// <summary>The previous signing, which is kept while a node may still use its certificates.</summary>
+    /// <summary>The dates of the previous certificates, which are kept while a node may still use those certificates.</summary>
     public Signing? Former { get; init; }
 
     public static Signing Of(CertificateLife stored) =>
         new(stored.Begins + Skew, stored.Ends, stored.Ends);
 
     /// <summary>
-    /// Derives the dates of the first certificates from their CA, which was created with them. No signing is recorded until the first
-    /// renewal.
+    /// Derives the dates of a cluster's first certificates from the CA, which was created at the same time. This is needed because Quorum
+    /// records the dates only from the first renewal on.
     /// </summary>
     public static Signing FromCa(CertificateLife ca)
     {
@@ -32,8 +32,8 @@ internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeO
     /// <param name="started">The node's start time, or null if it has not started yet.</param>
     public DateTimeOffset ExpiryFor(DateTimeOffset? started) => started < At ? Former?.ExpiryFor(started) ?? FormerEnds : Ends;
 
-    /// <summary>Returns the record of the next signing, in which the given certificates replace the current ones.</summary>
-    /// <param name="starts">The start times of the nodes that use this certificate generation.</param>
+    /// <summary>Returns the dates to record when the given certificates replace the current certificates.</summary>
+    /// <param name="starts">The start times of the nodes whose certificates are being renewed.</param>
     public Signing Then(CertificateLife stored, IReadOnlyList<DateTimeOffset?> starts)
     {
         var formerEnds = starts.Select(ExpiryFor).Append(stored.Ends).Min();

@@ -5,12 +5,12 @@ using Quorum.Provisioning;
 namespace Quorum.Secrets;
 
 /// <summary>Container variables that ECS fills from SSM. Holds only names, never values.</summary>
-/// <param name="Tls">Generation of trust and certificates; null when the cluster has no security.</param>
+/// <param name="Tls">Selects the trusted CAs and the node certificates to use. Null if the cluster has security disabled.</param>
 public sealed record TaskSecrets(InfraOutputs Infra, TlsState? Tls)
 {
     /// <summary>
-    /// The value of the bootstrapped flag before the cluster has formed. A placeholder is needed because SSM rejects empty values and ECS
-    /// requires the parameter to exist.
+    /// The value of the SSM parameter <c>bootstrapped</c> until the cluster has formed and has a UUID to store there. A placeholder is
+    /// needed because SSM rejects empty values and ECS requires the parameter to exist.
     /// </summary>
     public const string NotBootstrapped = "none";
 

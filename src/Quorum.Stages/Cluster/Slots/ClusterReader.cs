@@ -9,7 +9,9 @@ using Quorum.Rollout.Rules;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>Reads everything from Elasticsearch that one decision needs. Optional parts that cannot be read are noted as missing.</summary>
+/// <summary>
+/// Reads everything from Elasticsearch that a roll needs to choose its next step. Optional data that cannot be read is noted as missing.
+/// </summary>
 /// <param name="slotOfId">The slot of each node id seen so far. Elasticsearch reports only the id of a node that has left.</param>
 internal sealed class ClusterReader(
     ElasticsearchClient client, Goal goal, ConcurrentDictionary<string, int> slotOfId, ShardTable table, DateTimeOffset at)
@@ -150,7 +152,7 @@ internal sealed class ClusterReader(
         var (voters, foreign, absent) = (SlotSet.Empty, 0, 0);
         foreach (var id in ids)
         {
-            // If a slot now has a different node id, the voter with its old id counts as absent.
+            // If a slot's node has a new id, the old id in the voting configuration counts as an absent node.
             if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } now && now.Id != id)) absent++;
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreign++;
@@ -158,7 +160,7 @@ internal sealed class ClusterReader(
         return (voters, foreign, absent);
     }
 
-    /// <summary>Reads an optional part, and notes it as missing when it cannot be read.</summary>
+    /// <summary>Reads data that a roll can do without, and notes the data as missing if the request fails.</summary>
     private async Task<T?> Optional<T>(string what, Task<T?> read) where T : class
     {
         try

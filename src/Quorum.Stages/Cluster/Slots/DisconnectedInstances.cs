@@ -46,8 +46,8 @@ internal sealed class DisconnectedInstances(StageContext context)
     }
 
     /// <summary>
-    /// Wraps the port so that it deregisters a disconnected instance after terminating it. Otherwise ECS would not release the instance's
-    /// task immediately.
+    /// Returns a wrapper that terminates an instance, and also deregisters it from ECS if its agent was disconnected. Otherwise ECS would
+    /// not release the instance's task immediately.
     /// </summary>
     public IInstancePort After(IInstancePort port) => new Deregistering(this, port);
 

@@ -10,7 +10,7 @@ namespace Quorum.Roll;
 
 /// <summary>Implements <see cref="IElasticsearchPort"/> with the typed Elasticsearch client.</summary>
 /// <param name="addresses">
-/// Returns each slot's base address, in the goal's order; called before each read, because instances change.
+/// Returns the base address of each slot, in slot order. It is called before each read, because instances can be replaced.
 /// </param>
 /// <param name="connect">Creates a client for the given nodes, with the appropriate access method.</param>
 public sealed class ElasticsearchAdapter(
@@ -30,12 +30,12 @@ public sealed class ElasticsearchAdapter(
     private ElasticsearchClient? _client;
     private DateTimeOffset _statusFailedAt;
 
-    /// <summary>Adds shard sizes and tiers when the cluster is being reshaped. Null for an ordinary roll.</summary>
+    /// <summary>Reads shard sizes and tiers while slots are being removed or change roles. Null for an ordinary roll.</summary>
     internal ShardNeeds? Needs { get; init; }
 
     /// <summary>
-    /// Looks up a slot's address by name, and returns null if it has none. Needed if the address list does not match the goal's slots one
-    /// to one.
+    /// Looks up an address by slot name, and returns null if the slot has none. Set this if the address list does not have exactly one
+    /// entry for each slot of the roll.
     /// </summary>
     internal Func<string, CancellationToken, Task<Uri?>>? AddressOf { get; init; }
 
@@ -89,7 +89,7 @@ public sealed class ElasticsearchAdapter(
         }
         catch (Exception e) when (e is ElasticsearchException || (e is OperationCanceledException && timeout.IsCancellationRequested))
         {
-            // Returning false triggers a full poll, which reports the error.
+            // Treat the cluster state as changed. The roll then reads the entire state, and that read reports the error.
             return false;
         }
     }
@@ -169,7 +169,7 @@ public sealed class ElasticsearchAdapter(
     }
 
     /// <summary>
-    /// Runs a call on the most recently read nodes, and converts a failure into a transient or a permanent exception for the roll.
+    /// Calls Elasticsearch at the node addresses of the last poll, and rethrows a failure as either transient or permanent.
     /// </summary>
     internal async ValueTask CallAsync(Func<ElasticsearchClient, Task> call)
     {

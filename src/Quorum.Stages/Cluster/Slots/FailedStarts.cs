@@ -11,8 +11,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finds out why a slot does not start, because ECS reports only an exit code or an unnamed missing attribute. A roll never fails because
-/// this explanation cannot be read.
+/// Finds out why a slot does not start. ECS itself reports only an exit code, or that the instance lacks some attribute. If the cause
+/// cannot be read, the roll continues without it.
 /// </summary>
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
@@ -34,8 +34,8 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         {
             var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
 
-            // The adapter's instance list is a few seconds old. Without this correction, the roll would blame the new revision for a
-            // missing instance.
+            // The cached instance list is a few seconds old, and may still show an instance that is gone. Mark the instance as not ready,
+            // or the roll would blame the failed start on the new task definition.
             if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
             return view with { Unplaced = missing ?? placementEvent };
         }

@@ -37,8 +37,9 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     }
 
     /// <summary>
-    /// Returns the new value of the cluster setting <see cref="ElasticsearchClient.ExcludedNames"/>. The setting overrides the list in
-    /// <c>elasticsearch.yml</c>, so during a drain it must include that list. It is cleared when no other names remain.
+    /// Returns the node names to store in the cluster setting <see cref="ElasticsearchClient.ExcludedNames"/>. That setting overrides the
+    /// exclusions in <c>elasticsearch.yml</c>, so during a drain it must repeat them. The result is empty once only the file's exclusions
+    /// remain.
     /// </summary>
     private static IEnumerable<string> KeepingConfigured(string[] configured, string[] before, IReadOnlyList<string> wanted)
     {

@@ -114,7 +114,10 @@ internal sealed class Revision(TaskDefinition definition)
     private static bool FollowsTheSite(string variable) =>
         variable is "QUORUM_TLS_TRUST" or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
 
-    /// <summary>Identifies variables that come from the stack, but that may prevent an older Elasticsearch from starting.</summary>
+    /// <summary>
+    /// Returns whether an environment variable may prevent an older Elasticsearch from starting. Such a variable is copied only between
+    /// task definitions of the same Elasticsearch version.
+    /// </summary>
     private static bool NeedsAVersion(string variable) =>
         variable is SlotBandwidth.Variable or ReadinessPort.Setting or ReadinessPort.FileVariable;
 

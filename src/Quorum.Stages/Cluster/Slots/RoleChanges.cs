@@ -23,7 +23,7 @@ internal static class RoleChanges
     public static bool Differ(SlotRoles? one, SlotRoles? other) =>
         one.HasValue && other.HasValue && one.Value.Duties() != other.Value.Duties();
 
-    /// <summary>Returns the slots whose service does not have the goal's roles yet.</summary>
+    /// <summary>Returns the slots whose ECS service does not have the desired node roles yet.</summary>
     public static SlotSet Pending(Goal goal, EcsSnapshot ecs) => goal.All.Where(slot =>
         ecs.Slots[slot] is { Exists: true } service && Differ(service.Roles, goal.Slots[slot].Roles));
 }

@@ -184,7 +184,7 @@ internal sealed class RollSite(
         var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
         if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; to replace it, run {Advice.RefreshInstances}" : "";
 
-        var bastion = hasOldBastion ? ", and the bastion too" : "";
+        var bastion = hasOldBastion ? "; the bastion's instance is also out of date" : "";
         return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; "
             + $"to replace the old instances, run {Advice.RefreshInstances}";
     });

@@ -17,12 +17,10 @@ public sealed class ShardTable
 
     private Built? _last;
 
-    /// <summary>
-    /// True if the last two reads found the same cluster state. The other responses of the last poll then also describe that state.
-    /// </summary>
+    /// <summary>True if the last two polls found the same cluster state, which shows that it did not change between them.</summary>
     private bool _isSteady;
 
-    /// <summary>Reads and builds the table again only when the cluster state or the goal has changed.</summary>
+    /// <summary>Returns the shard table, which is rebuilt only if the cluster state or the roll's target state has changed.</summary>
     internal async Task<(ClusterLayout Layout, ImmutableArray<ShardView> Shards, Uri Node)> ReadAsync(
         ElasticsearchClient client, Goal goal, CancellationToken cancellation)
     {

@@ -8,7 +8,7 @@ using Quorum.Secrets;
 namespace Quorum.Pipeline;
 
 /// <summary>
-/// Checks a plan against the volumes and the cluster as they are now, by the rules of <see cref="SlotChange"/>.
+/// Checks that a planned stack update is safe for the existing volumes and their data. <see cref="SlotChange"/> has the rules.
 /// </summary>
 public sealed class SlotGuard(StageContext context)
 {

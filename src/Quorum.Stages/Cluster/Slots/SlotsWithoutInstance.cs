@@ -14,7 +14,10 @@ internal sealed class NoInstanceException(string cluster)
 /// </summary>
 internal sealed class SlotsWithoutInstance(StageContext context, InfraOutputs infra)
 {
-    /// <summary>Warns only about failed launches, because the instance of a new Auto Scaling group is usually still starting.</summary>
+    /// <summary>
+    /// Warns about slots whose instance failed to launch. Other slots without an instance get no warning, because their instance is usually
+    /// still starting.
+    /// </summary>
     public async Task<StageOutcome> WarnAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         var missing = await FindAsync(cancellation);

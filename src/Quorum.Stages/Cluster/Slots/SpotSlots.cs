@@ -53,7 +53,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
         return slots is [] ? outcome : outcome.Warn(Warning(slots.Select(slot => slot.Name)), NextStep);
     });
 
-    /// <summary>Returns a port that switches a group to On-Demand before it terminates the group's instance.</summary>
+    /// <summary>Returns a wrapper that switches an Auto Scaling group to On-Demand before terminating the group's instance.</summary>
     public IInstancePort Before(IInstancePort port) => new Switching(this, port);
 
     private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)

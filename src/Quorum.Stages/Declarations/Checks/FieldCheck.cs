@@ -51,7 +51,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         return isValid;
     }
 
-    // A null value that the field does not allow was already reported as a wrong type.
+    // A null counts as missing only if the field's type accepts null. Any other null was already reported as a wrong type.
     private static bool IsMissing(Field field, JsonObject map) =>
         !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
 

@@ -122,8 +122,8 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             var times = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
             if (times > 1 && double.IsInteger(times.Value)) continue;
 
-            var problem = $"the downsampling interval {later} is not a larger multiple of the earlier interval {earlier}";
-            file.Refuse(later, problem, "use a multiple that is at least twice as long, in d, h, m or s");
+            var problem = $"the downsampling interval {later} must be a multiple of the earlier phase's interval {earlier}, and longer";
+            file.Refuse(later, problem, $"use a multiple that is at least twice {earlier}, with the unit d, h, m or s");
         }
     }
 

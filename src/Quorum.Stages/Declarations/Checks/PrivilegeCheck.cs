@@ -15,7 +15,8 @@ internal static class PrivilegeCheck
     private static readonly string[] IndexActions = ["indices:"];
 
     /// <summary>
-    /// Returns a problem for each unknown privilege. The problem is uncertain if Elasticsearch is newer than Quorum's list of privileges.
+    /// Returns a problem for each unknown privilege. If Elasticsearch is newer than Quorum's list of privileges, the privilege may be
+    /// valid, so the problem is marked as uncertain.
     /// </summary>
     public static IEnumerable<(Problem Problem, bool IsCertain)> Problems(Definition role)
     {

@@ -25,7 +25,9 @@ internal static partial class RolePattern
         return hasSelector ? new($"{pattern} contains a :: selector, which a role does not allow", "write only the index name") : null;
     }
 
-    /// <summary>Returns a regular expression that matches all indices with the same prefix, except the excluded indices.</summary>
+    /// <summary>
+    /// Returns a regular expression that excludes a pattern. For <c>logs-secret</c>, it matches every other <c>logs-*</c> index.
+    /// </summary>
     private static string Without(string excluded)
     {
         var family = excluded[..(excluded.IndexOf('-') + 1)];

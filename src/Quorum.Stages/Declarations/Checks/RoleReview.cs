@@ -18,7 +18,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 
     /// <summary>
     /// Fixes two unambiguous mistakes that Elasticsearch would reject: a single name instead of a list, and a duplicate privilege. A valid
-    /// role is left unchanged, so that its hash still matches its receipt.
+    /// role is left unchanged, so that its hash still matches the hash that the last deployment recorded.
     /// </summary>
     public static void Normalize(JsonObject role)
     {

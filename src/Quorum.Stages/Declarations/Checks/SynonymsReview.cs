@@ -27,7 +27,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
         foreach (var rule in rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")))
         {
             if (!SynonymRules.IsValid($"{rule!["synonyms"]}"))
-                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write a rule such as tv, television");
+                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write a rule such as \"tv, television\"");
             if (rule["id"] is { } id && !ids.Add($"{id}"))
                 file.Refuse(rule, "an earlier rule has this id, and would be overwritten", "choose another id, or omit the id");
         }

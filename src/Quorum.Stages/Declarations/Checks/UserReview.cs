@@ -46,10 +46,12 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if (application is not null && ($"{application}" != "true" || body["read"] is not null))
         {
             file.Refuse(
-                application, "application must be true, and cannot be combined with read", "use roles to grant more permissions");
+                application,
+                "the field application can only be true, and cannot be combined with the field read",
+                "use roles to grant more permissions");
         }
 
-        // Do not treat an empty field as omitted: omitting api_key invalidates the key that applications use.
+        // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.
         foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
         {
             var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "a value, or delete the line";

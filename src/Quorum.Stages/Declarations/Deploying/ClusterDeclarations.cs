@@ -18,7 +18,7 @@ internal sealed class ClusterDeclarations(StageContext context)
 {
     private readonly IReadOnlyList<Definition> _declared = Read(context.Settings);
 
-    /// <summary>The hash of each definition, which a later plan compares. It is null if nothing is declared.</summary>
+    /// <summary>The hash of each definition, from which a later plan detects changes. It is null if nothing is declared.</summary>
     public Dictionary<string, string>? Hashes => _declared.Count == 0 ? null : DeclarationsHistory.HashesOf(_declared);
 
     /// <summary>The values of each definition, with secrets masked. It is null if nothing is declared.</summary>
@@ -42,7 +42,7 @@ internal sealed class ClusterDeclarations(StageContext context)
     public IEnumerable<string> CutsSince(Dictionary<string, string>? values) =>
         values is null ? [] : DeclarationsHistory.Cuts(_declared, values);
 
-    /// <summary>Describes how the folder differs from that of an earlier plan, and adds the warnings.</summary>
+    /// <summary>Describes how <c>cluster/</c> has changed since an earlier plan, followed by any warnings about its files.</summary>
     public string Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
     {
         var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
@@ -85,7 +85,9 @@ internal sealed class ClusterDeclarations(StageContext context)
         return plan.Warnings;
     }
 
-    /// <summary>Fails before the roll if applying the files would fail after the roll, for example because a policy is missing.</summary>
+    /// <summary>
+    /// Checks before the roll that <c>cluster/</c> can be applied afterwards. Throws if not, for example because a policy is missing.
+    /// </summary>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (_declared.Count == 0) return;

@@ -40,7 +40,7 @@ internal static class DeclarationsHistory
         }
     }
 
-    /// <summary>Returns a line for each retention that is shorter than in the earlier record.</summary>
+    /// <summary>Returns a line for each retention period that is shorter than in the earlier plan.</summary>
     public static IEnumerable<string> Cuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
     {
         var values = ValuesOf(declared);

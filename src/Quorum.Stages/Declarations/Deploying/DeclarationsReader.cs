@@ -11,7 +11,7 @@ namespace Quorum.Declarations.Deploying;
 /// <summary>Reads a provisioned cluster's current definitions, for comparison with <c>cluster/</c>.</summary>
 internal static class DeclarationsReader
 {
-    /// <returns>Null if nothing is declared and no earlier run left a receipt.</returns>
+    /// <returns>Null if <c>cluster/</c> declares nothing and the cluster has no definition that Quorum manages.</returns>
     public static async Task<ClusterContent?> ReadAsync(
         ProvisionedCluster cluster, ClusterUse use, IReadOnlyList<Definition> declared, CancellationToken cancellation)
     {

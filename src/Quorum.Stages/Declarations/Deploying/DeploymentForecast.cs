@@ -38,7 +38,8 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         var series = $"{planned.Major}.{planned.Minor}.";
         var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
 
-        // AreAll is true only for Elastic's base image without custom build steps. Any other image may contain plugins.
+        // Quorum knows all of an image's settings (AreAll) only for Elastic's base image without custom build steps. Any other image may
+        // contain plugins.
         var source = PlannedImage.ReadSource(context.Settings);
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
         var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);

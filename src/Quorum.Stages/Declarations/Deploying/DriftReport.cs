@@ -27,7 +27,8 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
     }
 
     /// <summary>
-    /// The text that <c>nightly-issue.sh</c> reads. It is empty if no change was found but the comparison was incomplete.
+    /// The text from which <c>nightly-issue.sh</c> updates the GitHub issue about manual changes. An empty text means that the result is
+    /// unknown: no change was found, but the comparison was incomplete.
     /// </summary>
     public string ForTheIssue
     {

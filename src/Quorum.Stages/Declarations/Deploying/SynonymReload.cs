@@ -8,8 +8,8 @@ using Quorum.Snapshots;
 namespace Quorum.Declarations.Deploying;
 
 /// <summary>
-/// Reloads synonyms after a restore or a full cluster restart. A shard copy that starts before the synonyms index runs without synonyms,
-/// and neither cluster health nor the drift check shows this.
+/// Reloads synonyms after a restore or a full cluster restart. If a shard copy starts before the synonyms index is available, it runs
+/// without synonyms. Neither cluster health nor Quorum's check for manual changes shows this.
 /// </summary>
 internal sealed class SynonymReload(ProvisionedCluster cluster)
 {

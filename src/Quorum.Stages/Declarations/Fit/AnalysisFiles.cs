@@ -29,7 +29,7 @@ internal static class AnalysisFiles
         if (option.EndsWith("_path", StringComparison.Ordinal) || option == "user_dictionary")
             return [FromHome(setting.Value)];
 
-        // The ICU tokenizer takes pairs of a script and a file, such as Latn:rules.rbbi.
+        // The ICU tokenizer takes pairs of a writing system's code and a rule file, such as Latn:rules.rbbi.
         if (option == "rule_files") return setting.Value.Split(',').Select(pair => FromHome(pair.Split(':')[^1]));
 
         var type = $"{setting.Name[..^option.Length]}type";

@@ -87,7 +87,7 @@ internal sealed class FitCheck
             setting,
             $"{setting.Id.Name}: {limit} leaves room for {limit * nodes} shard copies on {nodes} data nodes, "
                 + $"but the cluster needs {needed}",
-            $"raise it to more than {needed / nodes}",
+            $"raise the limit to more than {needed / nodes}",
             IsRefused: true);
     }
 
@@ -116,8 +116,8 @@ internal sealed class FitCheck
         where awaited.Name != RepositoryGoal.Nightly.Id
         select new Misfit(
             policy,
-            $"the policy waits for a snapshot of {awaited}, which does not exist",
-            $"write {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
+            $"wait_for_snapshot refers to {awaited}, which does not exist",
+            $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
             IsRefused: _content.IsKnown);
 
     /// <summary>
@@ -135,7 +135,8 @@ internal sealed class FitCheck
             IsRefused: isCertain);
 
     /// <summary>
-    /// For a new cluster, checks the name against a static list of built-in definitions. A running cluster is queried instead.
+    /// Refuses a definition that has the name of a built-in definition. This check uses a static list, and is only for a cluster that does
+    /// not exist yet and so cannot be queried.
     /// </summary>
     private Misfit? OfBuiltInName(Definition definition)
     {
@@ -147,8 +148,8 @@ internal sealed class FitCheck
     }
 
     /// <summary>
-    /// Returns false if the component template would work for a data stream, which starts in the hot tier. A built-in data stream template
-    /// may use the component.
+    /// Returns whether to check a component template that no known template uses. A built-in data stream template may still use it, so it
+    /// is skipped if it sets no tier and its shards fit the hot tier, where data streams start.
     /// </summary>
     private bool FitsNoDataStream(NewIndex index)
     {
@@ -163,7 +164,7 @@ internal sealed class FitCheck
         var misfit = _placement.Against(index);
         if (misfit is null) return null;
 
-        // The setting may come from a component that was made by hand. The template's file can override it.
+        // If the setting comes from a component template without a file, report it in the index template's file, which can override it.
         if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
 
         var harm = misfit.IsRefused ? "would be red" : "would stay yellow and halt every roll";

@@ -71,7 +71,7 @@ internal sealed class Lifecycle(Definition policy)
         {
             return new(
                 index.Template,
-                $"{policy.Id} rolls over, but the template's indices have neither a data stream nor {AliasSetting}; "
+                $"{policy.Id} has a rollover action, but this template defines neither a data stream nor {AliasSetting}; "
                     + "the policy would stop with an error, and delete nothing",
                 $"add \"data_stream\": {{}}, or set {AliasSetting}, or delete the rollover");
         }

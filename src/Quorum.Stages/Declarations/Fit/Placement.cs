@@ -71,7 +71,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
 
     private Misfit? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
     {
-        // Zone awareness spreads the copies over all zones that have data nodes, including zones that a filter excludes.
+        // Zone awareness limits the copies per zone. It divides them by all zones with data nodes, even zones that a filter excludes.
         var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
         var room = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
         if (room >= index.Copies) return null;

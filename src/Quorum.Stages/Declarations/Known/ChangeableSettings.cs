@@ -21,7 +21,7 @@ internal sealed class ChangeableSettings
 
     public static Version Newest => Lists.Max(each => each.List.Version)!;
 
-    /// <summary>Returns the list of this version, or else the list of the closest version.</summary>
+    /// <summary>Returns the dynamic settings of this Elasticsearch version, or of the closest version that Quorum has a list for.</summary>
     public static ChangeableSettings For(Version version) => Lists.MinBy(each => each.List.DistanceTo(version))!;
 
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);

@@ -46,7 +46,7 @@ internal sealed partial class Cron(string text)
                 return $"has {_fields.Length} of the 6 fields: second, minute, hour, day, month, weekday";
 
             var ignoresWeekday = _fields[Weekday] == "?";
-            if (IgnoresDay == ignoresWeekday) return "must have ? for either the day or the weekday";
+            if (IgnoresDay == ignoresWeekday) return "must have ? in exactly one of the fields day and weekday";
 
             return RangeProblems().Concat(FormProblems()).FirstOrDefault();
         }
@@ -95,11 +95,11 @@ internal sealed partial class Cron(string text)
     private IEnumerable<string> FormProblems() =>
         from field in Enumerable.Range(0, Math.Min(_fields.Length, Fields.Length))
         where Parts(field).Any(part => !MayBeRead(field, part))
-        select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot read";
+        select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot parse";
 
     /// <summary>
-    /// Returns whether Elasticsearch may accept this part of a cron field. Mostly the first character is checked, because Elasticsearch
-    /// ignores much of what follows a number or a name.
+    /// Returns whether Elasticsearch may accept this part of a cron field. In most cases only the first character is checked, because
+    /// Elasticsearch ignores much of what follows a number or a name.
     /// </summary>
     private bool MayBeRead(int field, string part)
     {

@@ -19,7 +19,9 @@ internal sealed class KnownPrivileges
 
     public Vocabulary OfIndices { get; }
 
-    /// <summary>Returns the list for this version or the next newer version. Falls back to the newest list.</summary>
+    /// <summary>
+    /// Returns the privileges of this Elasticsearch version. If Quorum has no list for it, uses the next newer list, or else the newest.
+    /// </summary>
     public static KnownPrivileges For(Version version)
     {
         var inOrder = Lists.OrderBy(each => each.List.Version).ToList();

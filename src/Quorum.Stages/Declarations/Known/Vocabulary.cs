@@ -67,7 +67,7 @@ internal sealed class Vocabulary(params string[] lists)
         return beginnings.Concat(ends).All(pair => pair.First == pair.Second);
     }
 
-    /// <summary>Replaces the star at the end of a pattern with the rest of the name.</summary>
+    /// <summary>Replaces a pattern's final * with the corresponding part of a name: <c>a.*</c> and <c>b.c</c> give <c>a.c</c>.</summary>
     private static string Expand(string pattern, string name)
     {
         var rest = name.Split('.', pattern.Count('.') + 1)[^1];

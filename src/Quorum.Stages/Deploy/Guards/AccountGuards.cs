@@ -10,7 +10,8 @@ internal static class AccountGuards
     public static Task RequireAccountAsync(GuardedRun run) => run.Context.CheckAccountOnAwsAsync(run.Progress, run.Cancellation);
 
     /// <summary>
-    /// Checks the stack before the image is pushed. The push creates an ECR repository, so checking at the stack update would be too late.
+    /// Checks that the Pulumi stack belongs to this cluster. This runs before the image is pushed, because the push already changes the
+    /// account by creating an ECR repository.
     /// </summary>
     public static async Task RequireOwnStackAsync(GuardedRun run)
     {

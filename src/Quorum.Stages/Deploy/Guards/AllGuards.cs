@@ -15,8 +15,8 @@ internal static class AllGuards
     [
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
 
-        // "history" must come before "version". Both refuse after a hotfix has raised the version, but only a refusal by "history" still
-        // lets a CI job renew the certificates.
+        // The "history" check must run before the "version" check. If a hotfix has upgraded Elasticsearch, both refuse a checkout that
+        // lacks the hotfix. A refused CI job still renews expiring certificates, but only if the refusal came from "history".
         Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
         {
             Consent = "--confirm",
@@ -134,7 +134,7 @@ internal static class AllGuards
         {
             var problem = await guard.Evaluate(run);
             if (problem is not null && run.IsPreview && guard.ProvisionMayRepair && await run.HasSomethingToProvisionAsync())
-                throw new NotCheckedException("a check fails now, but ProvisionInfra runs first and may repair that");
+                throw new NotCheckedException("the check fails now, but a real deployment first runs ProvisionInfra, which may fix it");
 
             return problem;
         }

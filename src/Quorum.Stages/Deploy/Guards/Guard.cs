@@ -3,7 +3,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>The points in a deployment at which guards run.</summary>
+/// <summary>The points in a deployment at which safety checks (guards) run.</summary>
 [Flags]
 internal enum Before
 {
@@ -34,12 +34,15 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     public bool IsPartOfTheWork { get; init; }
 
     /// <summary>
-    /// Whether a preview reports "not checked" if it cannot read this guard's data, for example because it lacks a permission or an earlier
-    /// stage must first repair something. A real run is refused in that case.
+    /// True if a plan or dry run may report this check as "not checked" when the required data cannot be read, for example for lack of a
+    /// permission. A real deployment is always refused if the data cannot be read.
     /// </summary>
     public bool MayStayUnchecked { get; init; }
 
-    /// <summary>Whether ProvisionInfra may fix what this guard refuses. A preview sees the account before ProvisionInfra has run.</summary>
+    /// <summary>
+    /// True if ProvisionInfra may fix the problem that this check finds. The check can then fail in a preview, which does not run
+    /// ProvisionInfra, and still pass in the real deployment.
+    /// </summary>
     public bool ProvisionMayRepair { get; init; }
 
     /// <param name="read">Returns null when the guard does not apply to this run.</param>

@@ -94,7 +94,8 @@ internal sealed record GuardedRun(
         outcome.With([.. Notes]).Warn(Warnings).Warn(NotChecked.Select(guards => $"not checked: {guards}"));
 
     /// <summary>
-    /// Computes a value once per run, for both the guards and the output. This is safe because a preview changes nothing.
+    /// Computes a value once, and shares it between a preview's safety checks and its output. The value does not become stale, because a
+    /// preview changes nothing.
     /// </summary>
     private T Once<T>(Func<T> make) where T : class
     {

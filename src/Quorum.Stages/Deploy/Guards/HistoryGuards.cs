@@ -30,8 +30,8 @@ internal static class HistoryGuards
     public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
     /// <summary>
-    /// Reads who holds the lock and, for a plan, which commands are unfinished. In a dry run, the runner already checks for unfinished
-    /// commands at each stage.
+    /// Reads who holds the cluster's lock. For a plan, also reads which commands are unfinished. A dry run does not need that list, because
+    /// each of its stages already checks for unfinished commands.
     /// </summary>
     public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
     {
@@ -40,7 +40,8 @@ internal static class HistoryGuards
     }
 
     /// <summary>
-    /// Refuses if an unfinished command blocks the deployment. An active run is only a warning, because it will probably finish first.
+    /// Refuses if an interrupted command blocks the deployment. A command that is still running causes only a warning, because it will
+    /// probably finish before the deployment starts.
     /// </summary>
     public static Problem? Judge(OtherWork work) => work.Holder is not null
         ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")

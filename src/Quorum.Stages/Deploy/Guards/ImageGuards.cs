@@ -5,7 +5,7 @@ using Quorum.Registry;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Refuses an image that may not be built or deployed.</summary>
+/// <summary>Checks whether an image is allowed to be built and deployed.</summary>
 internal static class ImageGuards
 {
     public static Task<PlannedImage?> ReadImageAsync(GuardedRun run) => Task.FromResult<PlannedImage?>(run.Image);
@@ -23,7 +23,7 @@ internal static class ImageGuards
         }
         catch (AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException" && run.Stage is not null)
         {
-            // A plan only warns that an administrator is needed.
+            // Plan does not get here. It only warns that an administrator must grant access to the repository.
             throw new StageException(
                 $"This IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
                 $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
@@ -34,7 +34,8 @@ internal static class ImageGuards
     /// <summary>Checks the scan findings of the images that are already in the registry. Other images have not been scanned yet.</summary>
     public static async Task RequireScanAsync(GuardedRun run)
     {
-        // Create the gates before the permission check, because that validates the scan exceptions file without calling AWS.
+        // Creating a ScanGate validates the file of accepted scan findings without calling AWS. Do that first, so that the file is
+        // validated even if this role may not read the scan results.
         var images = new[] { run.Image, run.Image.Kibana }.OfType<PlannedImage>();
         var gates = images.ToDictionary(image => image, image => ScanGate.For(run.Context, image.Settings));
 

@@ -82,7 +82,7 @@ internal static class NodeGuards
     {
         var roll = await run.RollAsync();
 
-        // Ignore the halt if another run holds the lock, because that run's current step may be the cause.
+        // Do not report that the roll would halt while another run holds the lock, because that run's changes may be the cause.
         var mayPass = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
         return mayPass ? roll with { Halt = null } : roll;
     }

@@ -30,7 +30,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     public bool HadTls => before.Plan.Security == "on";
 
     /// <summary>
-    /// Refuses an unpinned base image. This is only a warning if the pull request's base branch lacks the pin too, as in a new repository.
+    /// Refuses a base image that is not pinned to a digest. Only warns if the image is also unpinned on the pull request's target branch,
+    /// as in a new repository.
     /// </summary>
     public Problem? Pins() => MissingPin is not null && (now.Unpinned == before.Plan.Unpinned || now.Tag == before.Plan.Tag)
         ? Problem.Warning($"Deploy would be refused, for a reason that existed before this change: {MissingPin}")
@@ -41,8 +42,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Place.RequireSameHome(before.Home)) : null);
 
     /// <summary>
-    /// Refuses an unsafe stack update. The resource checks are skipped if the plan is for a different stack, because every resource would
-    /// differ and hide the real cause.
+    /// Refuses an unsafe stack update. If the two plans are for different stacks, their resources are not compared. Every resource would
+    /// differ, and those errors would bury the error about the wrong stack.
     /// </summary>
     public Problem? UnsafeUpdate() => Together(
         OtherStack() is null ? Problem.Of(RequireSafe) : null,
@@ -50,7 +51,9 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
 
     public Problem? ImpossibleRoll() => Together(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
 
-    /// <summary>Adds advice on setting the override in the profile, because a pull request's check takes no command-line options.</summary>
+    /// <summary>
+    /// Adds advice on how to override a refusal in the profile, because a pull request's check takes no command-line options.
+    /// </summary>
     public Problem WithConsentInTheProfile(Problem refusal)
     {
         if (refusal.Cause is { } cause && BalancerGuard.HasStopped(cause)) return refusal;
@@ -75,7 +78,10 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         return findings is [] ? null : ShapeChange.Refusal(RollPreview.ImpossibleVersionChange, findings);
     }
 
-    /// <summary>Runs ProvisionInfra's checks in the same order, so that the advice never suggests an option that would not help.</summary>
+    /// <summary>
+    /// Runs the same checks as ProvisionInfra, in the same order. Otherwise the plan could advise overriding one check although an earlier
+    /// check would still refuse the deployment.
+    /// </summary>
     private void RequireSafe()
     {
         var change = new SlotChange(settings.Infra, VolumeSizes(), DriftGuard.SlotsLosingData(stack.Steps));
