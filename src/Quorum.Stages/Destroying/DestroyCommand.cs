@@ -56,7 +56,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             throw new StageException("Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.Confirming);
         }
 
-        // Record the start of the work explicitly, because Pulumi bypasses Quorum's AWS clients, which normally record it.
+        // Record that Destroy has begun. Quorum's AWS clients normally do this before their first change, but Pulumi does not use them.
         await run.Work.BeforeAsync(Change.Prepares);
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
@@ -69,7 +69,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingTheData);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
-            // Delete Quorum's records last, because the cluster can be deployed again for as long as its volumes exist.
+            // Delete Quorum's state in SSM last. While the data volumes exist, the cluster can be deployed again and needs that state.
             if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
             await run.Work.ForgetAsync();
 
@@ -103,7 +103,9 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
         var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
-        return unread is null ? outcome : outcome.Warn($"this preview uses the settings, because the stack could not be read: {unread}");
+        return unread is null
+            ? outcome
+            : outcome.Warn($"this preview lists the resources that the profile declares, because the stack could not be read: {unread}");
     }
 
     /// <summary>Shows what would be deleted, and prompts for the cluster's name unless it was passed with <c>--confirm</c>.</summary>
@@ -135,8 +137,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     }
 
     /// <summary>
-    /// Refuses while a change to the slots is unfinished. A later Deploy starts only the declared slots with their declared roles, so those
-    /// slots must already hold all master votes and shard copies.
+    /// Refuses Destroy while a change to the slots or their roles is unfinished. A later Deploy would start only the declared slots with
+    /// their declared roles, and could then lack master votes or shard copies that had not yet moved to those slots.
     /// </summary>
     private static async Task RequireOneShapeAsync(
         StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)

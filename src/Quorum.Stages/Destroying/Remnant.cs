@@ -4,8 +4,8 @@ namespace Quorum.Destroying;
 internal sealed record Remnant(string What, string Price)
 {
     /// <summary>
-    /// Whether a later deployment could recover the cluster's data from this resource. It would then need the other remaining resources
-    /// too.
+    /// Whether a later deployment could recover the cluster's data from this resource. Such a deployment also needs the other resources
+    /// that remain after Destroy.
     /// </summary>
     public bool KeepsData { get; init; }
 

@@ -108,7 +108,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
 
         var deletions = own.Select(tag => $"imageTag={tag}").Chunk(TagsPerCall)
             .Select(tags => $"aws ecr batch-delete-image --image-ids {string.Join(' ', tags)} {place}");
-        return [new($"{what}, which stays because others may use it", PriceOfEcr) { Deletions = [.. deletions] }];
+        return [new($"{what} (keep the repository itself, because others may use it)", PriceOfEcr) { Deletions = [.. deletions] }];
     }
 
     private async Task<Remnant[]> TryAsync(string what, Func<Task<Remnant[]>> read, bool mayKeepData = false)

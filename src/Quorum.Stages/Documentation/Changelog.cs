@@ -8,8 +8,8 @@ internal sealed partial class Changelog(string text)
     public const string FileName = "CHANGELOG.md";
 
     /// <summary>
-    /// The headings of the update steps, in order. The "first" steps of all releases precede all other steps, because any other step may
-    /// deploy the newest code, which depends on them.
+    /// The changelog headings that list what a team must do after updating Quorum, in order. The "Do this first" steps of all releases come
+    /// first, because a later step may deploy, and the deployment needs those steps to be done.
     /// </summary>
     private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
 

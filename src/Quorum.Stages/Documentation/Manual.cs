@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Documentation;
 
-/// <summary>The command <c>Docs</c>: Quorum's documentation for a repository that has only the package.</summary>
+/// <summary>Shows Quorum's documentation for the <c>Docs</c> command, even in a repository without Quorum's source.</summary>
 public sealed class Manual(IEnumerable<ManualPage> pages)
 {
     public const string Command = "./build.sh Docs";
@@ -40,7 +40,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
 
     public IReadOnlyList<ManualPage> Pages { get; } = [.. pages.OrderBy(page => page.Name, StringComparer.Ordinal)];
 
-    /// <summary>True in a repository that has only the packages.</summary>
+    /// <summary>True in a team's repository, which has Quorum's NuGet packages but not its source.</summary>
     internal bool IsForTeam { get; init; }
 
     internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || !OwnPages.Contains(page.Name));

@@ -99,7 +99,7 @@ internal sealed class TerminalMarkdown(int columns, Func<string, string?> follow
         return [.. lines, new string(with, length)];
     }
 
-    /// <summary>Joins the parts that have lines, with a blank line between them.</summary>
+    /// <summary>Joins the non-empty blocks of text, with a blank line between them.</summary>
     private static IEnumerable<string> Spaced(IEnumerable<IEnumerable<string>> parts) => parts
         .Select(part => part.ToList())
         .Where(part => part.Count > 0)

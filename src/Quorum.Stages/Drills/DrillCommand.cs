@@ -22,8 +22,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override void Check() => ReadKind();
 
     /// <summary>
-    /// Removes the fault that an earlier, interrupted drill injected, in case this run failed before removing it. If the removal fails too,
-    /// the record of unfinished work is kept. A drill that fails without an interruption has already removed its own fault.
+    /// Cleans up after a failed run by removing any fault that an earlier, interrupted drill left behind. If this cleanup fails, that drill
+    /// stays recorded as unfinished. A drill that is not interrupted removes its own fault, even when it fails.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {

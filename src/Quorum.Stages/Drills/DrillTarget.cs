@@ -41,8 +41,8 @@ public static class DrillTarget
         var (struck, left) = (cluster.Voters & lost, (cluster.Voters - lost).Count + cluster.ForeignVoters);
         if (left * 2 <= voters)
             problems.Add(
-                $"only {left} of {voters} voting nodes would be left without the {(struck.Count == 1 ? "vote" : "votes")} of "
-                    + $"{goal.Names(struck)}, which is not enough to elect a master");
+                $"the drill would take down the {(struck.Count == 1 ? "voting node" : "voting nodes")} on {goal.Names(struck)}, so "
+                    + $"only {left} of {voters} voting nodes would be left, which is not enough to elect a master");
         if (cluster.Health != HealthStatus.Green)
             problems.Add($"the cluster is {cluster.Health.ToString().ToLowerInvariant()}: a drill would make it worse");
         return problems;

@@ -11,8 +11,8 @@ using Quorum.Settings;
 namespace Quorum.History;
 
 /// <summary>
-/// The configuration that a checkout or a commit declares, with one manifest each for the stack, the nodes, the cluster definitions and
-/// Kibana. Each manifest is read once, on first use.
+/// The configuration that a checkout or a commit declares. The stack, the nodes, the definitions in <c>cluster/</c> and Kibana each have a
+/// manifest: a list of their settings and file hashes. Each manifest is read once, on first use.
 /// </summary>
 internal sealed class Configuration(QuorumSettings settings)
 {
@@ -38,8 +38,8 @@ internal sealed class Configuration(QuorumSettings settings)
     private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
 
     /// <summary>
-    /// Returns the node manifest for the given slots. A run that skips <c>ProvisionInfra</c> deploys its image to the slots that exist in
-    /// the stack, which may differ from the declared slots.
+    /// Lists the nodes' settings and file hashes for the given slots. These need not be the declared slots: a run that skips
+    /// <c>ProvisionInfra</c> deploys to the slots that already exist.
     /// </summary>
     public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
     {
@@ -62,7 +62,7 @@ internal sealed class Configuration(QuorumSettings settings)
     {
         var infra = AmiLock.Pinned(settings);
 
-        // The names of the node groups are a separate item, because a group that sets no option would otherwise not be listed.
+        // List the names of the node groups as a setting. Otherwise, a group that sets no option would not appear in the history.
         yield return (new(ItemKind.Setting, nameof(infra.NodeGroups)), TextOf(infra.Groups.Select(each => each.Name)));
         foreach (var key in InfraConfigKeys.All.Where(key => !key.Option.ByPipeline && key.Property.Name != nameof(infra.NodeGroups)))
         {

@@ -8,8 +8,8 @@ using Quorum.Settings;
 namespace Quorum.History;
 
 /// <summary>
-/// Lists the team's own files for a manifest. Files that Quorum adds to an image are excluded, so that updating Quorum does not change the
-/// manifest.
+/// Lists the team's own files and their hashes for the deployment history. Files that Quorum adds to an image are excluded, so that
+/// updating Quorum does not appear as a change to the team's files.
 /// </summary>
 internal static class FileItems
 {

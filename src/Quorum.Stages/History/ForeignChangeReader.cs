@@ -12,14 +12,14 @@ namespace Quorum.History;
 /// is read-only.
 /// </summary>
 /// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, or is previewing a merge into it.</param>
-/// <param name="command">The command that the advice repeats.</param>
+/// <param name="command">The command that an error message tells the user to run again.</param>
 internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
 {
     private readonly PastConfigurations _past = new(context.Settings);
 
     private Deployed Deployed => record.Deployed;
 
-    /// <summary>Whether the cluster's logins were applied by a partial deployment whose changes this checkout lacks.</summary>
+    /// <summary>Whether an incomplete deployment applied the cluster's logins from commits or edits that this checkout may lack.</summary>
     public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
@@ -61,8 +61,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     }
 
     /// <summary>
-    /// Returns whether a change was made in this checkout's own history. Disabling a user that this history removed always counts, even if
-    /// the user's deployed permissions differ.
+    /// Returns whether a change comes from this checkout's own commits, rather than undoing someone else's deployment. If those commits
+    /// removed a user, disabling that user qualifies even if someone else has since changed the user's permissions.
     /// </summary>
     public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
     {
@@ -76,8 +76,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     public void Dispose() => _past.Dispose();
 
     /// <summary>
-    /// Returns the deployed changes to one part that this checkout would undo. Quorum stored no manifest before 1.4.0, so for a part
-    /// deployed by such a release only removals need confirmation.
+    /// Returns the deployed changes that this checkout would undo in the stack, the nodes, <c>cluster/</c> or Kibana. Returns nothing for a
+    /// deployment by a Quorum release before 1.4.0, which did not record the deployed settings and file hashes.
     /// </summary>
     private List<ForeignChanges> Undone(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
     {
@@ -88,7 +88,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || IsDeliberateRevert(gap)) return [];
         if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
-        // The last common commit comes first, because it explains most differences.
+        // Compare with the last common commit first. It accounts for most differences, so later commits rarely need to be read.
         var undone = ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
         return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
     }

@@ -9,8 +9,8 @@ namespace Quorum.History;
 internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
     /// <summary>
-    /// The checkout's commits since its history diverged from the deployed commit, including the last common commit. A deployment may
-    /// remove anything that one of these commits declared without asking for confirmation.
+    /// The last commit that the checkout shares with the deployed commit, and the checkout's commits after it. A deployment needs no
+    /// confirmation to remove something that one of these commits declared.
     /// </summary>
     public IReadOnlyList<string> Since { get; private init; } = [];
 
@@ -24,13 +24,13 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
     public bool MayBeOlder { get; private init; }
 
     /// <summary>
-    /// Whether the deployed uncommitted edits came from this checkout. The checkout may revert them without confirmation, unless that would
-    /// re-enable a disabled user.
+    /// Whether the last deployment included uncommitted edits from this same checkout. Reverting such edits needs no confirmation, unless
+    /// that would re-enable a disabled user.
     /// </summary>
     public bool IsOfOwnEdits { get; private init; }
 
     /// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, where git pull would not help.</param>
-    /// <param name="then">The last command of the advice.</param>
+    /// <param name="then">The command that the user should run after getting the missing changes.</param>
     /// <returns>Null if the checkout's history contains everything that was deployed, so every removal is deliberate.</returns>
     public static Gap? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice then)
     {
@@ -46,7 +46,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return isMainsWorkflow
                 ? null
                 : PossiblyOlder(
-                    $"Quorum cannot verify without git that this folder contains {named}", $"in a clone of the repository, {then}");
+                    $"without git history Quorum cannot verify that this folder contains {named}",
+                    $"in a clone of the repository, {then}");
         }
 
         if (checkout.Contains(newest.Id))
@@ -62,7 +63,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return PossiblyOlder($"commit {Checkout.Short(head)} is older than {named}", fix);
         }
 
-        // A workflow with a shallow clone has no history to compare. A later commit on the main branch is trusted as the team's decision.
+        // A shallow clone has no history to compare, so trust a workflow that deploys a newer commit of the main branch.
         if (checkout.IsShallow() && isMainsWorkflow && isOfMain) return null;
 
         var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);

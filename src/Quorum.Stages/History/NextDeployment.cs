@@ -4,7 +4,7 @@ using Quorum.Pipeline;
 
 namespace Quorum.History;
 
-/// <summary>The result of comparing a checkout with the deployment record.</summary>
+/// <summary>The result of comparing a checkout with the stored description of what is deployed.</summary>
 /// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
 /// <param name="Rollback">Null when no rollback is in effect.</param>
 internal sealed record NextDeployment(
@@ -13,7 +13,10 @@ internal sealed record NextDeployment(
     /// <summary>Whether a rollback is in effect that prevents this deployment from changing the nodes.</summary>
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
-    /// <summary>Whether a rollback now would reject exactly this checkout's content, which is not yet recorded as rejected.</summary>
+    /// <summary>
+    /// Whether this checkout has exactly the node configuration that Rollback would now revert. False if that configuration is already
+    /// recorded as rolled back.
+    /// </summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
         && Record.History.RollbackPoint is { } point
         && Record.WithRollback(point, new Dictionary<string, long>()).Deployed.Rejected?.Content == Content;
@@ -25,9 +28,7 @@ internal sealed record NextDeployment(
 
     public IEnumerable<string> Warnings => new[] { Record.History.Damage, IsHeld ? null : Rollback?.Warning }.OfType<string>();
 
-    /// <summary>
-    /// Compares the checkout with the deployment record, using the declared slots even if the stack does not have them yet.
-    /// </summary>
+    /// <summary>Compares the checkout with what is deployed. Uses the declared slots, even if they do not exist in AWS yet.</summary>
     /// <param name="tag">The tag of the checkout's image.</param>
     public static Task<NextDeployment> ReadAsync(StageContext context, string tag, CancellationToken cancellation) =>
         ReadAsync(context, tag, [.. PlannedNode.Of(context.Settings.Infra.Slots)], cancellation);
@@ -55,7 +56,10 @@ internal sealed record NextDeployment(
         Manifest? NodesOf(DeployedPart? part) => past.ManifestOf(part, history, then => then.Nodes);
     }
 
-    /// <summary>Lists the deployment's changes as the history will show them. Parts that have no stored manifest are omitted.</summary>
+    /// <summary>
+    /// Lists the deployment's changes as the history will show them. A part of the cluster, such as Kibana, is omitted if the history has
+    /// no earlier configuration to compare it with.
+    /// </summary>
     public IReadOnlyList<string> Changes(bool skipsTheStack = false)
     {
         var deployed = Record.Deployed;

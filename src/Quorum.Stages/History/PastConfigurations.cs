@@ -35,8 +35,8 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
         where T : class => commits.Select(commit => Read(commit, part)).OfType<T>();
 
     /// <summary>
-    /// Returns the manifest of a deployed part. If the history lacks the manifest, it is rebuilt from the commit, provided that the commit
-    /// was deployed without uncommitted edits.
+    /// Returns the settings and file hashes with which a part of the cluster was deployed. If the deployment history lacks them, they are
+    /// read from the deployed commit, provided that the deployment included no uncommitted edits.
     /// </summary>
     public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> part) =>
         history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, part) : null);

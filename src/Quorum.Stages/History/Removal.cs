@@ -31,15 +31,15 @@ internal sealed record Removal(string Verb, string Name = "")
     /// </summary>
     public Func<IReadOnlyList<Definition>, bool>? IsDeclaredBy { get; init; }
 
-    /// <summary>Identifies the removal. The key of a shortened retention period does not depend on the new value.</summary>
+    /// <summary>Identifies the removal. Two changes that shorten the same retention period to different values have the same key.</summary>
     public string Key => $"{Verb.Split(" → ")[0]} {Name}";
 
     public static Removal Undoing(Difference change) =>
         new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
 
     /// <summary>
-    /// Returns one line for each action, with the names of all affected items. A definition that is listed with a specific loss is not
-    /// listed again as an undone change.
+    /// Returns one line for each action, with the names of all affected items. If a line already says what a definition would lose, the
+    /// general "undo a deployed change" line for that definition is omitted.
     /// </summary>
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [

@@ -14,10 +14,10 @@ namespace Quorum.History;
 /// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
 internal sealed class RemovalGuard(StageContext context, string? confirm)
 {
-    /// <summary>The name of the outcome fact that reports that a deployment reverts deployed commits.</summary>
+    /// <summary>The label under which a stage's result reports that the deployment reverts deployed commits.</summary>
     public const string GoesBack = "goes back";
 
-    /// <summary>The command that the advice repeats.</summary>
+    /// <summary>The command that an error message tells the user to run again.</summary>
     public Advice Command { get; init; } = Advice.Again;
 
     /// <summary>Whether the run is only a preview. In a preview, a pull request is treated as the main branch.</summary>
@@ -77,7 +77,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     }
 
     /// <summary>
-    /// Checks <c>cluster/</c> for removals before the roll. If the check passes, only this checkout's logins are recorded as deployed.
+    /// Checks <c>cluster/</c> for removals before the roll. If the check passes, this checkout's logins are recorded as deployed. The other
+    /// definitions in <c>cluster/</c> are not recorded yet.
     /// </summary>
     public async Task RequireForLoginsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
@@ -85,7 +86,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         await context.Deployed.NoteLoginsAsync(DeclaredContent, keepsEarlier: false, cancellation);
     }
 
-    /// <summary>Adds and removes the logins that changed in this checkout's own history, even though the deployment was refused.</summary>
+    /// <summary>Applies the login changes from this checkout's own commits after the rest of the deployment has been refused.</summary>
     public async Task<IReadOnlyList<Change>> ApplyOwnLoginsAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {

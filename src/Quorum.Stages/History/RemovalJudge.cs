@@ -5,7 +5,7 @@ namespace Quorum.History;
 
 /// <summary>Decides whether a deployment may undo changes that were deployed from another checkout. Performs no I/O.</summary>
 /// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
-/// <param name="command">The command that the advice repeats.</param>
+/// <param name="command">The command that an error message tells the user to run again.</param>
 internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Advice command)
 {
     /// <summary>The value of <c>--allow</c> that confirms only the removals from the stack.</summary>
@@ -22,12 +22,12 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         var unconfirmed = parts.Where(part => part.Removals.Count > 0 && !IsConsented(part)).ToList();
         if (unconfirmed is not [{ Gap: var gap }, ..]) return null;
 
-        // A confirmation applies to everything that the refusal lists, so removals that are already confirmed are listed too.
+        // List every removal, even if it is already confirmed, so that the user sees everything that --confirm would allow.
         var lines = Removal.Lines(AllOf(parts));
         var consenting = Confirming;
         if (parts.Any(part => part.IsUnread))
         {
-            lines.Add("possibly remove more: cluster/ cannot be compared with the cluster now, and will be checked later");
+            lines.Add("possibly remove more: the cluster cannot be read now, so the definitions in cluster/ will be checked later");
             if (unconfirmed is [{ IsOfStack: true }])
                 consenting = $"to confirm only the changes to the stack: {settings.Consent.Allowing([OnlyTheStack], command)}";
         }

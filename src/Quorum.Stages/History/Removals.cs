@@ -62,7 +62,8 @@ internal sealed class Removals(StageContext context)
                    select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
             ];
 
-            // The receipt stores the hash of the deployed file. If there is no hash, the last deployment did not declare the definition.
+            // Compare each file with the hash that was stored when it was deployed. If no hash was stored, the last deployment did not
+            // declare the definition.
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);

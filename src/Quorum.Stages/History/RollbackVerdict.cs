@@ -4,13 +4,16 @@ using Quorum.Infra;
 
 namespace Quorum.History;
 
-/// <summary>The facts about the checkout and about a rollback that is in effect. An unknown manifest is null.</summary>
+/// <summary>
+/// The data needed to decide whether an earlier rollback blocks the deployment of a checkout. Each manifest (a list of settings and file
+/// hashes) is null if it is unknown.
+/// </summary>
 /// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
 internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
 {
     public Manifest? Rejected { get; init; }
 
-    /// <summary>The manifest of the nodes before the deployment that was rolled back.</summary>
+    /// <summary>The nodes' settings and file hashes before the deployment that was rolled back.</summary>
     public Manifest? Before { get; init; }
 
     public Manifest? Running { get; init; }
@@ -22,8 +25,8 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
 }
 
 /// <summary>Decides whether a rollback blocks the deployment of a checkout. Performs no I/O.</summary>
-/// <param name="Holds">Whether the rollback stays in effect, because the checkout has not reverted or corrected any rolled-back
-/// change.</param>
+/// <param name="Holds">Whether the rollback still blocks changes to the nodes. It does while the checkout contains all of the rolled-back
+/// changes unmodified.</param>
 /// <param name="Returning">The rolled-back changes that the checkout still contains.</param>
 /// <param name="New">The checkout's other changes to the nodes.</param>
 internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returning, IReadOnlyList<string> New)
@@ -42,8 +45,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var (deployed, content, wanted) = facts;
         var (bad, good) = (deployed.Rejected!, deployed.BeforeRejected ?? deployed.Nodes);
 
-        // If either manifest is missing, a fix cannot be distinguished from an edited comment or a Quorum update. In that case, only an
-        // exact revert clears the rollback.
+        // Recognizing a fix requires the configurations from before and after the bad deployment. If either is unknown, the rollback stays
+        // in effect until the checkout exactly matches the earlier configuration.
         if (facts is not { Rejected: { } rejected, Before: { } before })
         {
             var isReverted = content != bad.Content && (content == good?.Content || facts.Before?.ChangesTo(wanted) is []);
@@ -58,7 +61,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var verdict = new RollbackVerdict(corrected is [], Lines(kept.Concat(secrets)), Lines(others));
         if (changes is not []) return verdict;
 
-        // A change to a secure setting, the Quorum release or a comment clears the rollback only if nothing else was rolled back.
+        // Here, the rolled-back deployment changed only secure settings, the Quorum release or comments. Only in this case does another
+        // change of that kind count as a fix and unblock deployments.
         if (facts.RejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == facts.RejectedSecrets.Count };
         if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
         return bad.Release == QuorumRelease.Own
@@ -75,9 +79,10 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var lines = Returning.Select(change => $"\n  rejected: {change}").Concat(New.Select(change => $"\n  new: {change}"));
         return new(
             $"This checkout was not deployed, because {deployed.StandingRollback}. "
-                + $"Deploying the new changes to the nodes would also reapply the changes that the rollback rejected:"
+                + $"Deploying the new changes to the nodes would also reapply the rolled-back changes, marked \"rejected\" below:"
                 + $"{string.Concat(lines)}",
-            $"revert or correct a rejected change, then {Advice.Again}\nto deploy both the new and the rejected changes: {overruling}");
+            $"in the repository, revert or correct a rejected change, then {Advice.Again}\n"
+                + $"to deploy both the new and the rejected changes: {overruling}");
     }
 
     private static bool CanBeRolledBack(Difference change) => change.Item.Kind != ItemKind.Shape;

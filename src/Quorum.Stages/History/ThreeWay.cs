@@ -3,14 +3,14 @@ using Quorum.Cluster.Deployments;
 namespace Quorum.History;
 
 /// <summary>
-/// The three-way comparison that the guards use. Like a merge, it compares the deployed version, the checkout and their common ancestor. A
-/// difference counts as the checkout's own change if the common ancestor has the deployed value.
+/// Compares the deployed version, the checkout and their common ancestor, as a git merge does. A difference counts as the checkout's own
+/// change if the common ancestor has the deployed value. Otherwise, the checkout would undo someone else's change.
 /// </summary>
 internal static class ThreeWay
 {
-    /// <summary>Returns the changes that would overwrite a deployed value that appears in none of the common versions.</summary>
-    /// <param name="common">The last common version and the checkout's later versions. The later versions are needed because a squash merge
-    /// leaves no common commit.</param>
+    /// <summary>Returns the changes that would overwrite a deployed value that the given versions of the checkout never had.</summary>
+    /// <param name="common">The configuration at the last common commit and at each later commit of the checkout. The later commits are
+    /// needed because a squash merge adds a deployed value to the checkout in a new commit.</param>
     public static List<Difference> Undone(Manifest deployed, Manifest wanted, IEnumerable<Manifest> common) =>
         Undone(deployed.ChangesTo(wanted), common, (change, version) => version[change.Item] == change.From);
 

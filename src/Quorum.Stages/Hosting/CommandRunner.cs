@@ -52,8 +52,8 @@ internal sealed class CommandRunner : IAsyncDisposable
     public bool DryRun { get; init; }
 
     /// <summary>
-    /// Whether a team's custom Nuke targets run between the commands. Custom targets may change anything, so cached facts are then
-    /// discarded before each command.
+    /// Whether a team's custom Nuke targets run between the commands. Custom targets may change anything, so the cached results of earlier
+    /// reads are then discarded before each command.
     /// </summary>
     public bool HasOtherTargets { get; init; }
 
@@ -124,7 +124,8 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
     {
-        // A context that the caller owns must remain usable after the lock is lost, so a lost lock does not cancel its commands.
+        // Losing the lock cancels the command only if this runner created the context. A context that the calling program created must
+        // remain usable afterwards.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
         var run = new CommandRun(Context, Results, output, stop.Token);
@@ -219,7 +220,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         foreach (var command in next)
         {
-            // If this follow-up command fails, the display shows its error. The caller receives only the original exception.
+            // This command runs after an earlier command has failed. If it fails too, its error is displayed but not thrown.
             var running = RunAsync(command, interrupt);
             await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -236,7 +237,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
         await new BootstrapFlagRepair(Context, progress).TryReadBackAsync(interrupt);
 
-        // A cluster that was read before the lock was taken may have changed since.
+        // Discard the cached cluster, because another run may have changed the cluster before this run took the lock.
         Results.Found = null;
     }
 

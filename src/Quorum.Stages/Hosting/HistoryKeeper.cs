@@ -35,7 +35,7 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
 
         try
         {
-            // The smoke test may run without the lock.
+            // Take the cluster's lock to update the history, because a failed smoke test may have run without the lock.
             await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
             await run.Context.Deployed.AmendAsync(open => open with { Result = result }, run.Cancellation);
         }

@@ -5,7 +5,7 @@ using Quorum.Smoke;
 
 namespace Quorum.Hosting;
 
-/// <summary>Deletes the test indices of the write proof and the write probe that a killed run left behind.</summary>
+/// <summary>Deletes the test indices that a killed run left behind. Rolls, drills and the smoke test write to such indices.</summary>
 internal static class TestLeftovers
 {
     /// <summary>Deletes leftover test indices. The caller must hold the lock, which guarantees that no other run is using them.</summary>
@@ -27,7 +27,7 @@ internal static class TestLeftovers
         }
         catch (ElasticsearchException)
         {
-            // A failed cleanup does not fail the command. The next write proof and write probe also delete leftover test indices.
+            // A failed cleanup does not fail the command. The next run that sends test writes also deletes leftover test indices.
         }
     }
 }

@@ -51,7 +51,7 @@ internal sealed class BuildKit(string dockerCommand)
 
     private static string[] BuildArguments(ImageBuildParameters build) =>
     [
-        // Provenance would wrap the image in an index, which ECR does not scan.
+        // Disable provenance attestations. They would wrap the image in an OCI image index, which ECR does not scan.
         "build", "--load", "--provenance=false", "--progress=plain", $"--platform={build.Platform}",
         .. build.Tags!.Select(tag => $"--tag={tag}"),
         .. build.BuildArgs!.Select(BuildArgument),
@@ -59,7 +59,8 @@ internal sealed class BuildKit(string dockerCommand)
         "-",
     ];
 
-    // Any process can read a command line, so a proxy URL with credentials is not passed. The Docker CLI then looks up the value itself.
+    // If a proxy URL contains credentials, pass only the argument's name, because any process can read a command line. The Docker CLI then
+    // looks up the value itself.
     private static string BuildArgument(KeyValuePair<string, string> argument)
     {
         var isProxy = argument.Key.EndsWith("_proxy", StringComparison.OrdinalIgnoreCase);
@@ -78,13 +79,13 @@ internal sealed class BuildKit(string dockerCommand)
             $"Install Docker's buildx plugin (check with: docker buildx version), or build on a {platform} machine.");
     }
 
-    // BuildKit does not check the platform of a single-platform base image. It labels the result with the requested platform anyway.
+    // Check the platform of a single-platform base image here. BuildKit would accept the wrong platform and mislabel the result.
     private async Task RequirePlatformAsync(string image, string platform, CancellationToken cancellation)
     {
         const string format = "--format={{with .Image.Architecture}}{{.}}{{end}}";
         var (exitCode, architecture) = await RunAsync(["buildx", "imagetools", "inspect", format, image], cancellation);
 
-        // Skip the check if the registry is unreadable, which the build will report, or if the image is a multi-platform index.
+        // Skip the platform check for a multi-platform image. Also skip it if the registry is unreadable: the build reports that error.
         if (exitCode != 0 || architecture.Length == 0) return;
         if (platform == $"linux/{architecture}") return;
 

@@ -6,7 +6,8 @@ using Quorum.Input.Text;
 namespace Quorum.Images;
 
 /// <summary>
-/// Checks each file under <c>config/</c> in the build context or the image, and rewrites the file in a form that Elasticsearch can read.
+/// Validates the files that go into the image's <c>config/</c> folder, and normalizes the copies in the build context: for example, it
+/// removes byte order marks and trims the lines of JVM options. The source files are not changed.
 /// </summary>
 internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, PlannedNodes nodes, int majorVersion, Findings findings)
 {
@@ -21,7 +22,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
     /// <summary>The source file that provides the content of <c>config/elasticsearch.yml</c>. Messages show this path.</summary>
     public string SettingsPath { get; init; } = SettingsFile.Path;
 
-    /// <summary>Returns true for the files that a node needs to start correctly.</summary>
+    /// <summary>Returns true for <c>elasticsearch.yml</c> and for the JVM option files that Elasticsearch reads.</summary>
     public static bool IsSettings(string name) => name == SettingsFile.Path || JvmOptions.IsRead(name);
 
     /// <summary>
@@ -87,7 +88,8 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         return dropsMark ? content.WithoutMark() : content;
     }
 
-    /// <returns>The name that decides how a file is checked, or null when it is not a configuration file.</returns>
+    /// <returns>The file's path under <c>config/</c>, which determines the checks that apply. Null if it is not a configuration
+    /// file.</returns>
     private string? ConfigName(string path)
     {
         var names = layout.ConfigNames[path];

@@ -15,8 +15,8 @@ internal static partial class CopiedFiles
     public static BuildContext Select(
         ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
-        // A COPY step can reach any file through a symbolic link, so all files are kept if there is a link. For Kibana, whose image may
-        // have no COPY step, only copied links count.
+        // Keep all files if the build context has a symbolic link, because a COPY step could reach any file through the link. For Kibana,
+        // keep all files only if a step copies the link, because its Dockerfile may have no COPY step at all.
         var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
         if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 
@@ -58,7 +58,7 @@ internal static partial class CopiedFiles
             const string problem = "no COPY step includes this path, so it is not in the image";
             if (kind == ImageKind.Kibana)
             {
-                Remedy nextSteps = "put settings in kibana.yml and other files in config/, or delete it";
+                Remedy nextSteps = "put settings in kibana.yml and other files in config/, or delete this path";
                 findings.Refuse(path, null, problem, nextSteps);
                 continue;
             }

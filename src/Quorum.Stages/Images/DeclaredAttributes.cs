@@ -5,7 +5,8 @@ using Quorum.Settings;
 namespace Quorum.Images;
 
 /// <summary>
-/// Adds each slot's planned <c>node.attr</c> settings to the goal of a roll, so that an unsafe change can be refused before it starts.
+/// Adds each slot's planned <c>node.attr</c> settings to the desired state of a roll, so that an unsafe attribute change can be refused
+/// before the roll starts.
 /// </summary>
 internal static class DeclaredAttributes
 {

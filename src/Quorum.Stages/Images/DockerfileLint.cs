@@ -19,7 +19,7 @@ public static class DockerfileLint
         ($@"^(?!({Known})\b)\S+", "is an unknown instruction", "correct the typing mistake, or end the line before it with a backslash"),
         (@"^(?!CMD)\w+$", "has no arguments", "complete or delete it"),
         ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit", "remove the flag and use a plain COPY, which keeps execute bits"),
-        (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+", "is a here-document: it needs BuildKit", "COPY a file with the text"),
+        (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+", "is a here-document: it needs BuildKit", "COPY the text from a file"),
         (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only", "declare an ARG of your own and pass it"),
         (@"^FROM (--\S+ +)*\S+:latest\b", "is a moving tag", "name a version and pin its digest in base.lock.json"),
         (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "name the target as the last word"),

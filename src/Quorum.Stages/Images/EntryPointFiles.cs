@@ -25,7 +25,7 @@ public static class EntryPointFiles
     }
 
     /// <summary>
-    /// Adds the entry point files that the Dockerfile copies to the build context. A team's edited copy takes precedence.
+    /// Adds Quorum's entry point files to the build context if the Dockerfile copies them. A team's edited copy takes precedence.
     /// </summary>
     internal static BuildContext AddTo(BuildContext context, Dockerfile dockerfile, Findings findings)
     {

@@ -20,7 +20,7 @@ public sealed class FileContent(Func<Stream> open)
 
     public byte[] Sha256 => (_measured ??= Measure()).Sha256;
 
-    /// <summary>The hash in the form that a registry uses.</summary>
+    /// <summary>The hash as a registry digest: <c>sha256:</c> followed by hexadecimal digits.</summary>
     public string Digest => "sha256:" + Convert.ToHexStringLower(Sha256);
 
     public Stream Open() => open();

@@ -15,7 +15,7 @@ internal static class ImageExtensions
 
     extension(CommandRun run)
     {
-        /// <summary>The previews of three stages share this image, so that its folder is read only once.</summary>
+        /// <summary>The image that this run would build. The stages' previews share it, so its folder is read only once.</summary>
         public PlannedImage Image => run.Results.Image ??= new(run.Context);
     }
 
@@ -47,5 +47,5 @@ internal static class ImageExtensions
     }
 }
 
-/// <summary>The image that the nodes keep running instead of the newly pushed image while a rollback is in effect.</summary>
+/// <summary>The image that a rollback restored. While the rollback is in effect, the nodes keep it even if a new image is pushed.</summary>
 internal sealed record HeldImage(PushedImage Image, string Version);

@@ -8,7 +8,7 @@ using Quorum.Settings;
 
 namespace Quorum.Images;
 
-/// <summary>The image that the repository describes: its folder, its tag, and whether the registry has it.</summary>
+/// <summary>The image that this checkout would build: its source folder, its tag, and whether the registry has it.</summary>
 internal sealed class PlannedImage(StageContext context, QuorumSettings settings)
 {
     // The tag is cached, because the previews of three stages need it.
@@ -91,8 +91,8 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var baseDigest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, mustBePinned);
         var arguments = ImageSource.Arguments(settings, baseDigest);
 
-        // On real AWS, the tag is computed without Docker, so that an unchanged image needs no Docker engine. On the embedded AWS, the tag
-        // depends on whether an engine can build the image, or the files are only packed for simulated nodes.
+        // Only the embedded AWS needs to look for a Docker engine here: its tag differs between a real build and files that are only packed
+        // for simulated nodes. On real AWS, an unchanged image therefore needs no Docker engine.
         var (engine, whyNoEngine) = settings.OnThisMachine
             ? await new EngineFinder().FindAsync(settings, cancellation)
             : (null, null);

@@ -12,7 +12,7 @@ internal static class StartCommand
     private const string Place = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
     private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
-    private const string MissingFeatures = "a node has no TLS, cluster bootstrap, keystore or data volume check";
+    private const string MissingFeatures = "a node skips its TLS setup, cluster bootstrap, keystore setup and data volume check";
 
     /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
     private const string Server = "eswrapper";

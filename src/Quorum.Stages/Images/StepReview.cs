@@ -74,8 +74,8 @@ internal static partial class StepReview
         findings.Refuse(File, variable.Line, problem, objection!.Remedy);
     }
 
-    // Elastic's entry point reads a setting from a variable of the same name, or from ES_SETTING_ and the name in
-    // capitals. In that form, one underscore stands for a dot, and two stand for an underscore.
+    // Returns the setting that an environment variable sets. Elastic's entry point accepts the setting's own name, or ES_SETTING_ followed
+    // by the name in capitals. In the second form, _ stands for a dot and __ for an underscore.
     public static string? SettingOf(string variable)
     {
         const string prefix = "ES_SETTING_";

@@ -54,7 +54,8 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 var answer = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
                 if (answer.Status != HttpStatusCode.Unauthorized) return answer;
 
-                // A node without the cluster state rejects every password, so an error from another node is preferred to this 401.
+                // A 401 may only mean that this node has no cluster state yet. Try the next node, and report the 401 only if no node fails
+                // with a connection error.
                 failure ??= login is { IsOurs: false } ? Refused(login, answer) : answer.Error();
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
@@ -78,7 +79,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     /// </summary>
     private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
         $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",
-        $"a user that was removed from cluster/users.yml is disabled until it is put back and deployed; "
+        $"if the user was removed from cluster/users.yml, put it back and deploy to enable it again; "
             + $"{Advice.Plan} lists other changes\n"
             + $"to give the user a new password: {Advice.Docs("access")}",
         answer.Error());

@@ -68,8 +68,8 @@ internal sealed record CurlCommand(
                 $"add --confirm {run.Settings.ClusterName} to the command");
         }
 
-        // Record the write before sending it, so that it is recorded even if the response is lost. SSM adds the time and the caller's
-        // identity.
+        // Log the write request in SSM before sending it, so that it is logged even if the response is lost. SSM adds the time and the
+        // caller's identity.
         await run.Context.Records.WriteAsync(RecordName.Curl, Describe(login), run.Cancellation);
 
         var response = await new CurlClient(cluster).SendAsync(Request, login, run.Cancellation);

@@ -19,7 +19,7 @@ internal static class TempFiles
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
-        // Overwriting an existing file would keep its old permissions.
+        // Delete any existing file first, because overwriting it would keep its old permissions.
         File.Delete(file);
         await using var writer = new StreamWriter(new FileStream(file, options));
         await writer.WriteAsync(text.AsMemory(), cancellation);

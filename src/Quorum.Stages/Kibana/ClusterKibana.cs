@@ -208,7 +208,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
         catch (StageException error) when (error.InnerException is RefusedPortException)
         {
-            // The nightly role is not allowed to list Kibana's SSM parameters, because that API call can also read their values.
+            // Assume that the secrets are unchanged. The read-only IAM role of the nightly workflow may not list Kibana's SSM parameters,
+            // because the same API call can also read their values.
             return false;
         }
     }

@@ -11,7 +11,10 @@ namespace Quorum.Kibana;
 /// <summary>Checks that the load balancers can reach Kibana, and reports Kibana's address to the user.</summary>
 internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaService service, IClock clock)
 {
-    /// <summary>The limit is long because a target that failed health checks during startup must then pass several in a row.</summary>
+    /// <summary>
+    /// How long to wait for the load balancer to report Kibana as healthy. The wait is long, because a target that failed health checks
+    /// during startup must then pass several in a row.
+    /// </summary>
     private static readonly TimeSpan HealthLimit = TimeSpan.FromMinutes(10);
 
     private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(500), TimeSpan.FromSeconds(10));

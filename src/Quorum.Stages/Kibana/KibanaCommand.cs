@@ -70,6 +70,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
             run.Output.Say(
                 $"The user and password of {ConnectAs} are in {Path.GetRelativePath(run.Settings.Root, file)}");
         else if (ConnectAs is null)
-            run.Output.Say($"For a login, connect as elastic or as a Reader, for example: {Advice.Again.With("--connect-as", "elastic")}");
+            run.Output.Say(
+                $"For a login, name the user elastic or a Reader account, for example: {Advice.Again.With("--connect-as", "elastic")}");
     }
 }

@@ -25,7 +25,9 @@ internal sealed class KibanaKeystore
     /// <summary>Maps the environment variable of each of the team's secrets to its SSM parameter.</summary>
     public IReadOnlyDictionary<string, string> Variables { get; }
 
-    /// <summary>Changes whenever a secret changes. This creates a new task definition revision, which restarts Kibana.</summary>
+    /// <summary>
+    /// A value that changes whenever a secret changes. A new value creates a new task definition revision, which restarts Kibana.
+    /// </summary>
     public string Fingerprint { get; }
 
     /// <exception cref="StageException">A parameter's name is not a Kibana setting that a team is allowed to set.</exception>

@@ -53,7 +53,7 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">There is no tunnel.</exception>
     public async Task<string> AddTokenAsync(CancellationToken cancellation)
     {
-        // The client knows whether it uses RunCommand only after its first request.
+        // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
         await superuser!.AuthenticateAsync(cancellation);
         if (superuser.UsesRunCommand)
             throw new StageException(

@@ -14,11 +14,15 @@ namespace Quorum.Kibana;
 internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock)
 {
     /// <summary>
-    /// ECS's circuit breaker gives up after this many failed tasks, but it counts only during a deployment.
+    /// Quorum stops waiting after this many failed tasks. ECS's circuit breaker has the same threshold, but counts failures only during an
+    /// ECS deployment.
     /// </summary>
     private const int FailedTasks = 3;
 
-    /// <summary>Migrating many saved objects takes a long time, during which ECS must not stop the task as unhealthy.</summary>
+    /// <summary>
+    /// How long Kibana may take to start, and the grace period of its health check. Migrating many saved objects takes a long time, during
+    /// which ECS must not stop the task as unhealthy.
+    /// </summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(30);
 
     private static readonly TimeSpan StopLimit = TimeSpan.FromMinutes(10);
@@ -133,8 +137,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     /// <summary>
-    /// Switches the service to the revision. The desired count of a stopped service is raised only when no other revision is left.
-    /// Otherwise ECS could start the old Kibana version against nodes that are already upgraded.
+    /// Switches the service to the task definition revision. A stopped service is started only after ECS has removed its previous
+    /// deployment. Otherwise ECS could start the old Kibana version against nodes that are already upgraded.
     /// </summary>
     private async Task SwitchAsync(string revision, KibanaOutputs place, KibanaState before, CancellationToken cancellation)
     {
@@ -173,7 +177,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
             if (now.HasGivenUp) break;
         }
 
-        // If Kibana cannot start, stop it so that it does not block the deployment with the fix. Kibana is restarted after the roll.
+        // Stop a Kibana that cannot start. Otherwise it would block this deployment, which may contain the fix. Kibana is restarted after
+        // the roll.
         await StopAsync(cancellation);
     }
 

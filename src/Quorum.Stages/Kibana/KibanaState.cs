@@ -7,13 +7,13 @@ using EcsTask = Amazon.ECS.Model.Task;
 
 namespace Quorum.Kibana;
 
-/// <summary>Kibana as ECS sees it.</summary>
+/// <summary>The state of Kibana's ECS service and its tasks.</summary>
 /// <param name="Service">Null when the ECS service does not exist.</param>
 /// <param name="Runs">The task that the service's revision defines; null without a service.</param>
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
 {
-    public const string Permissions = "the policy deploy-kibana, which an administrator's ProvisionInfra attaches";
+    public const string Permissions = "the policy deploy-kibana, which is attached when an administrator runs ProvisionInfra";
 
     /// <summary>The tasks that have not stopped yet.</summary>
     public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);

@@ -29,7 +29,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
 
     private const string TargetGroupsLabel = "org.quorum.target-groups";
 
-    /// <summary>This is the longest start period that ECS accepts.</summary>
+    /// <summary>The start period of the container's health check, set to the maximum that ECS accepts.</summary>
     private const int HealthStartSeconds = 300;
 
     /// <summary>After the start period, Kibana may be unavailable for five minutes before ECS replaces it.</summary>
@@ -139,7 +139,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
 
     private static IEnumerable<string> Hosts(QuorumSettings settings, InfraOutputs infra)
     {
-        // The embedded AWS's load balancer does not run in the containers' network.
+        // Local containers cannot reach the embedded AWS's load balancer, so a local Kibana connects directly to the nodes.
         var inLocalContainers = settings is { Cloud: CloudKind.Local, LocalRuntime: "containers" };
         if (infra.EndpointName is not null && !inLocalContainers) return [infra.EndpointName];
 

@@ -12,7 +12,7 @@ namespace Quorum.Local;
 /// </summary>
 internal static class LocalWatermarks
 {
-    /// <summary>The embedded AWS looks for this file in its folder.</summary>
+    /// <summary>The name of the marker file that allows the embedded AWS to set absolute disk watermarks.</summary>
     private const string Mark = "absolute-watermarks";
 
     private const string Settings = "cluster.routing.allocation.disk.watermark.";

@@ -119,7 +119,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
         var first = name.Split('-')[0];
         return $"a name without a hyphen, e.g. {name.Replace('-', '_')}: "
-            + $"with the hyphen, its indices would match {first}-*, which an application named {first} may use";
+            + $"an application named {first} would have access to {first}-*, which includes the indices of {name}";
     }
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)

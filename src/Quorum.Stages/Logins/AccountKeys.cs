@@ -7,13 +7,13 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// Keeps the API keys in sync with the logins. Each of a login's two users can have one key, which has that user's permissions and is
-/// invalidated when the user is deleted. A key is therefore rotated and retired together with the password. Every run completes the work of
-/// an interrupted run.
+/// Keeps the API keys in sync with the logins. A login alternates between two Elasticsearch users when its password is rotated. Each user
+/// can have one API key, which has that user's permissions and is invalidated when the user is deleted. Rotating the password therefore
+/// rotates the key too. Every run completes the work of an interrupted run.
 /// </summary>
 /// <remarks>
-/// The superuser owns the keys, because only the owner can change a key's permissions. A login with that privilege could also create its
-/// own keys.
+/// The superuser owns the keys, because only a key's owner can change its permissions. If a login owned its key, the login would need a
+/// privilege that also allows it to create more keys.
 /// </remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
@@ -35,7 +35,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     /// <exception cref="StageException">The client uses RunCommand instead of a tunnel.</exception>
     public async Task RequireTunnelAsync(string account, CancellationToken cancellation)
     {
-        // The client knows whether it uses RunCommand only after its first request.
+        // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
         await superuser.AuthenticateAsync(cancellation);
         if (!superuser.UsesRunCommand) return;
         throw new StageException($"{NeedsTunnel(account)}.", $"install session-manager-plugin, then run {Advice.Again}");
@@ -107,8 +107,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>
-    /// Invalidates the API keys created by users that are now deleted or disabled. Such keys stay valid when the user is deleted or
-    /// disabled by hand or by an earlier release.
+    /// Invalidates the API keys created by users that are now deleted or disabled. Such keys would otherwise stay valid if the user was
+    /// deleted or disabled by hand, or by an earlier Quorum release.
     /// </summary>
     private async Task InvalidateKeysOfInactiveUsersAsync(
         IEnumerable<string> accounts,
@@ -127,7 +127,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>Invalidates the keys that should no longer work, and updates the permissions of the remaining keys.</summary>
-    /// <returns>Null unless the published login needs a new key.</returns>
+    /// <returns>The user that needs a new API key, or null if the login that is stored in SSM needs no new key.</returns>
     private async Task<MissingKey?> TidyAsync(
         string account,
         IReadOnlyList<NativeUser> users,
@@ -164,7 +164,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return lack;
     }
 
-    /// <returns>The user of the login in SSM, or null if that user should not have an API key.</returns>
+    /// <returns>The Elasticsearch user that the login in SSM currently refers to, or null if that user should not have an API
+    /// key.</returns>
     private async Task<NativeUser?> PublishedHolderAsync(
         string account, Dictionary<string, NativeUser> holders, CancellationToken cancellation)
     {
@@ -220,7 +221,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             _warnings.Add(
                 $"an API key of {account} keeps its previous permissions, "
                 + "because Elasticsearch before 8.4 cannot change them: "
-                + $"rotate and retire the login, see {Advice.Docs("access")}");
+                + $"to replace the key, rotate the login and then retire the previous login, see {Advice.Docs("access")}");
         }
     }
 
@@ -248,7 +249,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     private static string NeedsTunnel(string account) =>
         $"{account} needs a new API key. Creating it requires a tunnel, because RunCommand would keep the key in its history";
 
-    /// <summary>Indicates that the user of the published login has no valid API key.</summary>
+    /// <summary>Indicates that the Elasticsearch user whose login is stored in SSM has no valid API key.</summary>
     /// <param name="Why">What happened to the user's last key; null if the user never had a key.</param>
     private sealed record MissingKey(NativeUser User, string? Why);
 }

@@ -17,7 +17,10 @@ public enum LoginAction { Create, Rotate, Retire, Remove }
 public sealed partial record AccountRequest(
     AccountKind Kind, string? Name, LoginAction Action, IReadOnlyList<string> Indices)
 {
-    /// <summary>If null, an existing application keeps its permissions and a new application gets the narrow permissions.</summary>
+    /// <summary>
+    /// The requested permissions. If null, an existing application keeps its permissions, and a new application gets the level
+    /// <c>narrow</c>, which does not allow rollover.
+    /// </summary>
     internal ApplicationRights? Permissions { get; init; }
 
     /// <summary>If null, the login keeps its current API key setting.</summary>

@@ -20,7 +20,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal const string DisabledKey = "quorum_disabled";
     internal const string OwnPasswordKey = "quorum_own_password";
 
-    // Records who disabled a user. A user that was disabled by hand stays disabled when its account is declared again.
+    // These values record who disabled a user. A user that was disabled by hand stays disabled even if its account is added back to
+    // cluster/users.yml.
     internal const string ByQuorum = "by quorum", ByHand = "by hand";
 
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
@@ -106,8 +107,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var login = await new LoginReader(store, names).CredentialsAsync(account.Name, cancellation);
         if (users.Any(user => user.Username == login?.User)) return false;
 
-        // Reuse the password if SSM still has it. Running clients may still use it even though the cluster's user or the login parameter is
-        // missing.
+        // Either the Elasticsearch user or the login's SSM parameter is missing. Reuse any password that SSM still has, because running
+        // clients may still use that password.
         var name = login?.User ?? (users.Count == 1 ? users[0].Username : UserNamesOf(account.Name)[0]);
         var password = login?.Password
             ?? await store.ReadAsync(names.UserPassword(name), cancellation)
@@ -142,8 +143,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Adds missing privileges to roles that an earlier release created. Only roles created by commands are changed, because declared roles
-    /// are updated from their file.
+    /// Adds missing privileges to roles that an earlier Quorum release created through commands such as Reader. Roles that are declared in
+    /// <c>cluster/</c> are skipped, because they are updated from their files.
     /// </summary>
     /// <param name="hasKibana">If true, readers also get access to Kibana.</param>
     /// <returns>The roles that changed.</returns>
@@ -181,7 +182,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             applications.Add(ClusterRole.InKibana);
     }
 
-    /// <summary>Publishes a new login. The previous login works until <see cref="RetireAsync"/>.</summary>
+    /// <summary>Creates a new login and stores it in SSM. The previous login works until <see cref="RetireAsync"/>.</summary>
     /// <returns>
     /// False if the old login of the last rotation is not retired yet. No new login is created then, because clients may still use the old
     /// login.

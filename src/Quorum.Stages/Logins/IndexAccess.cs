@@ -29,7 +29,8 @@ internal sealed class IndexAccess(JsonNode? definitions)
                        select pattern;
         return Words.List(patterns.Distinct(), none: "nothing");
 
-        // Elasticsearch treats an action name in a role as a prefix. Match both narrower and wider prefixes of these actions.
+        // Elasticsearch treats an action name in a role as a prefix. For example, both "indices:data/" and "indices:data/read/search" grant
+        // some read access.
         bool Allows(string privilege) => named.Contains(privilege)
             || privilege.StartsWith(actions, StringComparison.Ordinal)
             || FileSystemName.MatchesSimpleExpression($"{privilege}*", actions);

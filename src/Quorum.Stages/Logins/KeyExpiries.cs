@@ -35,7 +35,7 @@ internal static class KeyExpiries
     {
         var what = $"the API key of {account.Name}";
 
-        // During a rotation a login has two keys. Only the newer one is published.
+        // During a rotation a login has two keys. Check the newer key, which is the one that clients get from SSM.
         var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
         if (key is null || !key.WorksAt(now))
         {

@@ -56,8 +56,8 @@ internal abstract record LoginCommand : Command
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns whether the failure leaves unfinished work. A failed API call does, because the login may be half created. A refusal by this
-    /// command does only if it was resuming an interrupted change that can still be applied to the login.
+    /// Returns whether the failed command must be run again to finish its work. True after a failed API call, because the login may be half
+    /// created. After a refusal, true only if the run was resuming an interrupted change that can still be applied.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
@@ -289,7 +289,7 @@ internal abstract record LoginCommand : Command
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
         return outcome.Warn(
-            "the address shown is that of a single node, which the clients security group cannot reach: "
+            "the address shown belongs to a single node, and members of the clients security group cannot reach it: "
                 + "set \"loadBalancer\": true in InfraOptions");
     }
 

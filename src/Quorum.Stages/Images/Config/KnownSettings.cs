@@ -30,10 +30,10 @@ internal sealed class KnownSettings
         _names = Load(version);
     }
 
-    /// <summary>The major and minor version of the jars.</summary>
+    /// <summary>The major and minor Elasticsearch version that the setting names were extracted from.</summary>
     public Version Version { get; }
 
-    /// <summary>Returns the known settings of the given version, or of the closest version that has a list.</summary>
+    /// <summary>Returns the setting names of the given Elasticsearch version, or of the closest version that Quorum knows.</summary>
     public static KnownSettings For(int major, int minor) =>
         Lists.MinBy(list => Math.Abs((list.Version.Major - major) * 1000L + list.Version.Minor - minor))!;
 

@@ -44,7 +44,7 @@ internal static class LoginSettings
 
         var turnsRealmOff = setting.IsOff && parts is [_, _, "enabled"] or [_, _, "authentication", "enabled"];
         var realm = turnsRealmOff ? Array.Find(Needed, each => each.Type == parts[0]) : null;
-        if (realm is not null) return new($"would lock out {realm.Users}", "delete it; other realms also work with this realm enabled");
+        if (realm is not null) return new($"would lock out {realm.Users}", "delete it; other realms work without disabling this realm");
 
         return setting switch
         {

@@ -1,6 +1,6 @@
 namespace Quorum.Images.Config;
 
-/// <summary>The nodes that the configuration must fit. All slots run the same image.</summary>
+/// <summary>The node properties that the image's configuration is validated against. All slots run the same image.</summary>
 /// <param name="SmallestType">The instance type with the least memory.</param>
 /// <param name="MemoryMiB">The memory of Elasticsearch's container on that instance type.</param>
 /// <param name="AllHaveRoles">True when every slot's task definition sets <c>node.roles</c>.</param>

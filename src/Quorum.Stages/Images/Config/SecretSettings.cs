@@ -11,22 +11,22 @@ internal static partial class SecretSettings
 
     public static Remedy ForKeys(ImageKind kind)
     {
-        Remedy guard = "allow only people who may have the key to pull the image";
+        Remedy guard = "restrict who can pull the image, because anyone who pulls it can read the key";
         if (kind == ImageKind.Kibana) return guard;
 
-        return $"{guard}; for port 9200, see {Advice.Docs("https-certificate")}";
+        return $"{guard}; to use your own certificate on port 9200, see {Advice.Docs("https-certificate")}";
     }
 
     public static string KeystoreIsLost(ImageKind kind) => kind == ImageKind.Kibana
         ? "leaves its secrets in a layer of the image"
-        : "leaves its secrets in a layer of the image, and has no effect because a node replaces its keystore at startup";
+        : "leaves its secrets in a layer of the image. A node would not use them, because it replaces its keystore at startup";
 
     public static bool IsSecret(string name) => KeystoreOnly().IsMatch(name) || SecretName().IsMatch(name);
 
     public static bool IsSecure(string name) => KeystoreOnly().IsMatch(name);
 
-    /// <returns>Why the setting cannot be stored in the keystore. Null if the setting is secure, or is unknown and so may belong to a
-    /// plugin.</returns>
+    /// <returns>Why the setting cannot be stored in the keystore. Null for a secure setting. Also null for an unknown setting, because it
+    /// may be a plugin's secure setting.</returns>
     public static string? WhyNotForTheKeystore(string name)
     {
         var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);

@@ -78,7 +78,7 @@ internal sealed partial class SettingsReview(
 
         var nearest = known.Nearest(setting.Name);
         Remedy remedy = nearest is null
-            ? "delete it, unless a plugin or your version has it. A node does not start with an unknown setting"
+            ? "delete it, unless a plugin or your Elasticsearch version defines it. A node does not start with an unknown setting"
             : $"did you mean {nearest}? A node does not start with an unknown setting";
         Warn(setting, $"{setting.Name} is not a known node setting of Elasticsearch {known.Version}", remedy);
     }

@@ -64,7 +64,7 @@ internal static class KibanaSource
         if (found.Length > 1)
             findings.Refuse(InConfig, null, $"{File} exists both here and in images/kibana", "keep all settings in one of the two files");
 
-        // One byte past the limit is enough to refuse the file.
+        // Read at most one byte more than the size limit, which is enough to detect a file that is too large.
         var content = new FileContent(() => System.IO.File.OpenRead(Path.Combine(folder, found[0])));
         return TextFile.Read(found[0], content.Head(TextFile.MaxBytes + 1), findings) ?? new(found[0], "");
     }
@@ -79,7 +79,7 @@ internal static class KibanaSource
             entries[path] = new(path, ContextKind.File, executable: false, "", Encoding.UTF8.GetBytes(file.Text));
         entries[Script] = new(Script, ContextKind.File, executable: true, "", EntryPointFiles.Read($"Kibana.{Script}"));
 
-        // The engine needs a Dockerfile in the archive. Its text is filled in last.
+        // Add an empty placeholder for the Dockerfile, which the Docker engine needs in the archive. Its text is generated later.
         entries.Remove(DockerfileName);
         ContextEntry dockerfile = new(DockerfileName, ContextKind.File, executable: false, "", []);
         return context with
@@ -143,7 +143,7 @@ internal static class KibanaSource
         foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 
-    // A team's config/quorum.yml is included here, because Quorum's entry point would overwrite it.
+    // config/quorum.yml also counts as a misplaced settings file, because Quorum's entry point would overwrite it.
     private static bool LooksLikeSettings(string name) =>
         name == "config/quorum.yml"
         || (name.StartsWith("config/kibana.", StringComparison.Ordinal)

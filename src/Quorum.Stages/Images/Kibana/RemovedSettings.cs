@@ -14,10 +14,10 @@ internal static class RemovedSettings
             8,
             "delete it, or use logging.appenders and logging.loggers",
             "logging.json logging.timezone logging.useUTC logging.events logging.filter"),
-        new(8, "delete it; this is always on", "xpack.security.enabled xpack.spaces.enabled"),
+        new(8, "delete it; this feature is always on in Kibana 8", "xpack.security.enabled xpack.spaces.enabled"),
         new(
             8,
-            "delete it; export the saved objects first, because Kibana 8 reads only its own indices",
+            "export the saved objects, then delete the setting; Kibana 8 does not read indices with custom names",
             "kibana.index xpack.reporting.index xpack.task_manager.index"),
         new(8, "write uiSettings.overrides.defaultRoute instead", "kibana.defaultAppId"),
         new(8, "write server.xsrf.allowlist instead", "server.xsrf.whitelist"),

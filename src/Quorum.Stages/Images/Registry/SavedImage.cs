@@ -19,8 +19,8 @@ internal static class SavedImage
     private static readonly TimeSpan LayerLimit = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Returns true unless the Docker engine can certainly reach the registry. Uploading from this process works with every engine, but the
-    /// engine's own push is preferred, because deployments to AWS use it.
+    /// Returns whether this process must upload the image, because the Docker engine may be unable to reach the registry. Otherwise the
+    /// engine pushes the image itself, as it does in a deployment to AWS.
     /// </summary>
     /// <param name="repository">The repository's address, without a scheme.</param>
     public static async Task<bool> IsNeededAsync(DockerEngine engine, string repository, CancellationToken cancellation)
@@ -50,7 +50,7 @@ internal static class SavedImage
         {
             progress.Report(new("push", "reading the image", Detail: "over the engine's socket"));
 
-            // The stream is buffered, because the client's own stream treats a read of zero bytes as its end.
+            // Buffer the stream, because the Docker client's stream mistakes a zero-length read for the end of the data.
             var saved = await engine.Client.Images.SaveImageAsync(part.Name, cancellation);
             await using var archive = new BufferedStream(saved);
             var files = await UnpackAsync(archive, folder.FullName, cancellation);
@@ -77,7 +77,7 @@ internal static class SavedImage
         }
     }
 
-    // /proc/net/unix lists only the sockets in this process's network namespace.
+    // Checks whether the Docker engine shares this process's network namespace. If so, /proc/net/unix lists the engine's socket.
     private static bool ListensInOurNetwork(string socket)
     {
         if (!File.Exists(SocketTable)) return false;

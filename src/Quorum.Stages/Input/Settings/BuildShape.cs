@@ -39,7 +39,7 @@ public sealed record BuildParameter(string Name, ParameterKind Kind)
     /// <summary>Whether the parameter appears in --help and in shell completion.</summary>
     public bool IsListed { get; init; }
 
-    /// <summary>The form of the value, or of each item of a list.</summary>
+    /// <summary>The type and the allowed values of the parameter, or of each item if the parameter is a list.</summary>
     public ValueForm Form { get; init; } = new(typeof(string));
 
     /// <summary>

@@ -16,7 +16,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     /// <inheritdoc cref="BuildInput.WantsAllHelp"/>
     public bool WantsAllHelp { get; private set; }
 
-    /// <summary>The next word, unless it is an option.</summary>
+    /// <summary>The next command-line argument, or null if that argument is an option.</summary>
     private string? NextWord
     {
         get
@@ -100,7 +100,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (_targets.Count > 0 && _values.Count > 0 && !IsExactTarget(word))
         {
             Refuse(
-                word, "this could be a second target or the rest of a value. Put targets first, and a value with spaces in quotes");
+                word, "this could be a second target or the rest of a value. Put targets first, and quote any value that has spaces");
             return;
         }
 
@@ -173,7 +173,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
     private bool ContinuesList(string word)
     {
-        // A target ends a list only if it is spelled as in --help: "Bench --bench-points roll deploy" must not deploy.
+        // A target name ends an option's list of values only if its spelling and case match --help. For example, in "Bench --bench-points
+        // roll deploy", "deploy" is a value and must not run Deploy.
         if (IsExactTarget(word)) return false;
 
         return IsTarget(word) || build.FindParameter(word)?.Kind != ParameterKind.Switch;
@@ -190,8 +191,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
     }
 
     /// <summary>
-    /// Rejects a target name that was read as an option's value. For example, if FILE is empty, <c>--since $FILE Plan</c> must not run the
-    /// default target.
+    /// Rejects a target name that was read as an option's value. For example, if FILE is empty in <c>--since $FILE Plan</c>, Plan would
+    /// become the value of <c>--since</c>, and the default target would run instead.
     /// </summary>
     private void RefuseSwallowedTargets()
     {

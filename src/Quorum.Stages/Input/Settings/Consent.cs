@@ -5,7 +5,7 @@ namespace Quorum.Input.Settings;
 
 /// <summary>
 /// The confirmations that the user gave with <c>--confirm</c> and <c>--allow</c>. A confirmation in a parameters file would apply to every
-/// run, so it causes a warning. Only guards that existed in earlier releases still accept such a confirmation.
+/// run, so it causes a warning. Older safety checks still accept it for compatibility, but newer checks ignore it.
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
@@ -32,7 +32,7 @@ internal sealed class Consent(QuorumSettings settings)
         }
     }
 
-    /// <summary>A warning for each value of <c>--allow</c> that no guard has needed so far.</summary>
+    /// <summary>A warning for each value of <c>--allow</c> that no safety check has needed so far in this run.</summary>
     public IEnumerable<string> Unused => settings.Origin is { } origin
         ? Names.Except(origin.UsedConsent).Select(name => $"nothing in this run needed --allow {name}. Check its spelling, or leave it out")
         : [];

@@ -3,8 +3,8 @@ using Quorum.Foundation;
 namespace Quorum.Settings;
 
 /// <summary>A parameter's value from one source: the command line, an environment variable or a file.</summary>
-/// <param name="Items">The items of the value. A text or a switch has one item. The list is empty if this source unsets the value of a more
-/// general source.</param>
+/// <param name="Items">The items of the value. A text or a switch has one item. The list is empty if this source clears a value that a
+/// source with lower precedence sets.</param>
 public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> Items, InputPlace Place)
 {
     /// <summary>The items as one text: names joined by +, pairs by spaces.</summary>

@@ -12,7 +12,8 @@ namespace Quorum.Input.Settings;
 internal sealed partial class JsonText
 {
     /// <summary>
-    /// The maximum nesting depth. Responses are parsed to a depth of 64, and Elasticsearch adds a few levels when it returns a definition.
+    /// The maximum nesting depth of a JSON file. It is below the limit of 64 for parsing responses, because Elasticsearch wraps a
+    /// definition in a few more levels when it returns the definition.
     /// </summary>
     public const int MaxDepth = 48;
 

@@ -33,7 +33,8 @@ public sealed record QuorumSettings
     public Uri? AwsEndpoint { get; init; }
 
     /// <summary>
-    /// Whether AWS is emulated on this machine, regardless of the profile. Simulated nodes do not need an image built by Docker.
+    /// Whether AWS is emulated on this machine, either by the embedded AWS or at a loopback <c>AWS_ENDPOINT_URL</c>. If so, the nodes may
+    /// be simulated, and simulated nodes do not need an image built by Docker.
     /// </summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
@@ -268,7 +269,7 @@ public sealed record ProvisionOptions
     /// <summary>Whether to refresh the stack's state before planning, so that manually deleted resources are recreated.</summary>
     public bool Refresh { get; init; } = true;
 
-    /// <summary>Names of guarded resources that this run may replace or delete: the parameter <c>Allow</c>.</summary>
+    /// <summary>The protected resources that this run may replace or delete, as listed in <c>--allow</c>.</summary>
     public IReadOnlyList<string> Allow { get; init; } = [];
 
     /// <summary>Whether this run has only the deploy role's permissions. Quorum detects this automatically.</summary>

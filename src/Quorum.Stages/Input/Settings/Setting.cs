@@ -30,8 +30,8 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
     ];
 
     /// <summary>
-    /// The command-line options of all settings. <c>--infra-options</c> is one of the options that identify the cluster, because it can
-    /// select the state backend.
+    /// The command-line option of each setting, and whether suggested commands repeat it. <c>--infra-options</c> is repeated like the
+    /// options that identify the cluster, because it can select Pulumi's state backend.
     /// </summary>
     public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
     [
@@ -39,7 +39,7 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
         ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
     ];
 
-    /// <summary>Returns the invocation for a run that was started with the given command-line arguments.</summary>
+    /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>
     public static Invocation Run(string profile, IReadOnlyList<string> typed)
     {
         var switches = All.Zip(Options)

@@ -7,15 +7,15 @@ namespace Quorum.Input.Settings;
 /// <param name="read">Turns an input into settings.</param>
 internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSettings> read)
 {
-    /// <summary>The values of <c>--allow</c> that a guard has needed so far.</summary>
+    /// <summary>The values of <c>--allow</c> that a safety check has needed so far in this run.</summary>
     public HashSet<string> UsedConsent { get; } = [];
 
     /// <summary>Returns the file that sets a parameter, or null if the value does not come from a file.</summary>
     public InputPlace? FileOf(string parameter) => FileOf(input.Of(parameter).FirstOrDefault(value => value.Text.Length > 0));
 
     /// <summary>
-    /// The file that sets <c>--allow</c>, or null. All its values come from one source: the Allow parameter if it is set, or else the
-    /// <c>allow=</c> option with the highest precedence.
+    /// The parameters file that sets <c>--allow</c>, or null. Sources are not merged: the Allow parameter is used if it is set, and
+    /// otherwise the <c>allow=</c> entry of InfraOptions with the highest precedence.
     /// </summary>
     public InputPlace? FileOfAllow => input.Text("Allow") is [_, ..]
         ? FileOf("Allow")

@@ -70,7 +70,7 @@ internal static class SettingsValidator
         ? new("ClusterSecurity", "off", "expected on: a cluster on AWS must have TLS and passwords")
         : null;
 
-    // A repository's URI is also a valid repository name, so ECR would create a second repository instead of rejecting it.
+    // Reject a repository URI that is given as the name. ECR would accept the URI as a name and create a second repository.
     private static InputProblem? Repository(QuorumSettings settings)
     {
         if (Regex.Match(settings.RepositoryName, RepositoryUri) is not { Success: true } uri) return null;
