@@ -3,7 +3,10 @@ using Quorum.Running;
 
 namespace Quorum.Logins;
 
-/// <summary>Gives a metrics collector a login that can read statistics but no documents. Without a name, it lists the logins.</summary>
+/// <summary>
+/// Gives a metrics collector a login that can read statistics but no documents. If no login name is specified, the command lists the
+/// existing logins.
+/// </summary>
 internal sealed record MonitoringCommand(string? MonitoringName, string? LoginAction, string? LoginKey) : LoginCommand
 {
     public override string Example => "--monitoring-name prometheus";

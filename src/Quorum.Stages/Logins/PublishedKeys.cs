@@ -5,8 +5,9 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// The SSM parameters for a login's API keys: the current key (Base64-encoded and as an id:key pair), and the id of the valid key of each
-/// of the login's two users. SSM decides which keys are valid, because a snapshot restore changes the cluster but not SSM.
+/// The SSM parameters for a login's API keys. They store the current key, both Base64-encoded and as an id:key pair. A login alternates
+/// between two Elasticsearch users, so they also store the id of each user's valid key. SSM is the source of truth, because a snapshot
+/// restore changes the keys in the cluster but not those in SSM.
 /// </summary>
 internal sealed class PublishedKeys(SecretStore store, SecretNames names)
 {
@@ -36,8 +37,7 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     }
 
     /// <summary>
-    /// Stores a new API key in SSM. The id is written first, so that a key that clients can already read is never mistaken for a retired
-    /// key.
+    /// Stores a new API key in SSM. A key whose id is not in SSM counts as retired, so the id is written before clients can read the key.
     /// </summary>
     public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
     {

@@ -3,7 +3,9 @@ using Quorum.Running;
 
 namespace Quorum.Logins;
 
-/// <summary>Gives a person a login that may read some indices. Without a name, it lists the logins.</summary>
+/// <summary>
+/// Gives a person a login that may read some indices. If no login name is specified, the command lists the existing logins.
+/// </summary>
 internal sealed record ReaderCommand(
     string? ReaderName, string? ReaderIndices, string? LoginAction) : LoginCommand
 {

@@ -4,7 +4,7 @@ using Quorum.Running;
 namespace Quorum.Logins;
 
 /// <summary>
-/// Gives a log shipper a login that can only append to some indices. Without a name, it lists the logins.
+/// Gives a log shipper a login that can only append to some indices. If no login name is specified, the command lists the existing logins.
 /// </summary>
 internal sealed record ShipperCommand(
     string? ShipperName, string? ShipperIndices, string? LoginAction, string? LoginKey) : LoginCommand

@@ -71,7 +71,7 @@ internal sealed class AliasPlan
             return;
         }
 
-        // If the alias has gained indices on this cluster, for example by a rollover, it keeps its write index.
+        // If the alias has gained indices on this cluster, for example by a rollover, keep the write index that the alias has here.
         var follows = others.Count == 0 || takesWrites;
         var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
         foreach (var index in there.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
@@ -103,7 +103,8 @@ internal sealed class AliasPlan
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)
     {
-        // A copied index with the alias's name is no conflict: its original was deleted, so the copy is deleted before aliases are added.
+        // A copied index may have the same name as the alias. That is no conflict: the old cluster must have deleted the original index, so
+        // the copy is also deleted before the aliases are added.
         var isIndex = _plan.Site.Names.Contains(alias) && !_plan.Site.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
         if (isIndex)
         {
@@ -123,7 +124,10 @@ internal sealed class AliasPlan
 
     private bool HasMoved(string index) => _plan.Site.Indices.TryGetValue(index, out var here) && _old.OriginalOf(here) is not null;
 
-    /// <summary>Elasticsearch refuses a second write index, and an alias that is hidden on only some of its indices.</summary>
+    /// <summary>
+    /// Returns true if Elasticsearch would refuse to add the moved index to the alias: the alias would have two write indices, or would be
+    /// hidden on only some of its indices.
+    /// </summary>
     private bool Contradicts(string other, string alias, IndexDescription arriving, bool takesWrites)
     {
         var index = _plan.Here.GetValueOrDefault(other);

@@ -8,7 +8,8 @@ namespace Quorum.Moving;
 internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Original)
 {
     /// <summary>
-    /// This setting is withheld until the last round, because a lifecycle policy could roll over or delete the copied index.
+    /// The setting that attaches a lifecycle policy. It is copied only in the last round of a move, because the policy could otherwise roll
+    /// over or delete the copied index.
     /// </summary>
     public const string Policy = "index.lifecycle.name";
 
@@ -28,7 +29,8 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
     public bool HasOtherMappings => !JsonNode.DeepEquals(Copy.Definition.Mappings, Original.Definition.Mappings);
 
     /// <summary>
-    /// True when the index must be restored again. No API can remove a mapped field or set the rollover time that a lifecycle policy uses.
+    /// True if the copy differs from its original in a way that only another restore can fix. Elasticsearch has no API to remove a mapped
+    /// field or to set an index's rollover time.
     /// </summary>
     public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOver] != Original.Definition[RolledOver];
 

@@ -4,8 +4,8 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Adds aliases and lifecycle policies to the copied indices after they are verified. If the old cluster's address was not given, the last
-/// restore brings these from the snapshot instead.
+/// Adds the old cluster's aliases and lifecycle policies to the copied indices, after the indices have been verified. If the user did not
+/// specify the old cluster's address, the last round restores the aliases and policies from the snapshot instead.
 /// </summary>
 internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
@@ -22,7 +22,10 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
         var site = plan.Site with { Aliases = await client.AliasesAsync(cancellation), Names = await client.NamesInUseAsync(cancellation) };
         var aliases = new AliasPlan(plan with { Site = site }, plan.Old);
         if (aliases.Obstacles.Count > 0)
-            throw MoveRefusedException.For("The indices still refuse writes, because these names are taken:", aliases.Obstacles, plan);
+            throw MoveRefusedException.For(
+                "The moved indices still refuse writes, because their aliases cannot be added. These names are taken:",
+                aliases.Obstacles,
+                plan);
 
         if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }

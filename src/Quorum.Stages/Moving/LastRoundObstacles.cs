@@ -4,8 +4,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Finds the problems that block only the last round of a move. Every dry run fails on them, so users can fix them before they stop writing
-/// to the old cluster.
+/// Finds the problems that would block the last round of a move, but no earlier round. A dry run of any round fails on these problems, so
+/// that users can fix them before they stop writing to the old cluster.
 /// </summary>
 internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
 {

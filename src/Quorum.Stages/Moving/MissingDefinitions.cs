@@ -119,7 +119,8 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
-            Warnings.Add("synonym sets were not compared; from 8.10 on, the old cluster's login needs cluster:admin/synonyms*/get");
+            Warnings.Add("synonym sets were not compared; if the old cluster runs Elasticsearch 8.10 or later, "
+                + "its login needs cluster:admin/synonyms*/get");
             return [];
         }
     }

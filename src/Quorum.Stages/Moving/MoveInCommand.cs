@@ -30,7 +30,8 @@ internal sealed record MoveInCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Keeps the round recorded as unfinished after any failure but a refusal, for example when the login to the old cluster fails.
+    /// Returns true if the failed round must stay recorded as unfinished, for example after a failed login to the old cluster. Returns
+    /// false only if Quorum itself refused the round.
     /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not MoveRefusedException);

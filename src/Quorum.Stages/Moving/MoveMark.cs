@@ -6,9 +6,9 @@ using Quorum.Elasticsearch;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Marks an index as created by a move. The mark is an index setting, so it is created and deleted together with the index and scales to
-/// any number of indices. The setting is an allocation exclusion for an attribute that no node has, so it accepts any value and has no
-/// effect.
+/// Marks an index as a copy that MoveIn has created. The mark is stored in an index setting, so it is created and deleted together with the
+/// index and scales to any number of indices. The setting is an allocation exclusion, which accepts any text. It has no effect, because it
+/// refers to an attribute that no node has.
 /// </summary>
 /// <param name="Source">Identifies the repository.</param>
 /// <param name="Taken">When the snapshot began, in milliseconds since 1970.</param>
@@ -21,7 +21,8 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     public const string Block = "index.blocks.write";
 
     /// <summary>
-    /// A restore renames unsupported settings to this pattern. The index rejects other setting changes until they are removed.
+    /// Matches the unsupported settings that Elasticsearch has archived during a restore. An index rejects all other changes to its
+    /// settings until the archived settings are removed.
     /// </summary>
     public const string Archived = "archived.*";
 
@@ -58,7 +59,8 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     public bool ShowsLaterWrites(long? writes) => writes is not null && Writes is not null && writes != Writes;
 
     /// <summary>
-    /// Returns true if writes to a fully restored, open index cannot be ruled out, because a primary shard does not respond.
+    /// Returns true if Quorum cannot check whether clients have written to the copied index. This happens when the index is fully restored
+    /// and open, but one of its primary shards does not respond.
     /// </summary>
     public bool MayHideWrites(IndexSettings copy, long? writes) => writes is null && Writes is not null && !copy.IsClosed;
 

@@ -13,13 +13,14 @@ internal sealed record MovePlan(
     MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
 {
     /// <summary>
-    /// How far a snapshot's start time may lag behind the real time. Elasticsearch timestamps snapshots with a clock that it updates only
-    /// every 200 ms, but indices with the exact clock. The other 800 ms are a margin for a busy node.
+    /// How far a snapshot's recorded start time may lag behind the real time. Elasticsearch timestamps snapshots with a cached clock that
+    /// it updates every 200 ms, whereas index creation times are exact. The value adds a margin of 800 ms for a busy node.
     /// </summary>
     private const long SnapshotClockLagMillis = 1000;
 
     /// <summary>
-    /// The old cluster's state, or null if its address was not given. Settings, mappings and aliases cannot be read from a snapshot.
+    /// The old cluster's state, or null if the user did not specify its address. The state is read from the running cluster, because the
+    /// settings, mappings and aliases in a snapshot cannot be inspected.
     /// </summary>
     public OldState? Old { get; init; }
 
@@ -45,8 +46,9 @@ internal sealed record MovePlan(
     public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
 
     /// <summary>
-    /// The copied indices to delete because their originals were deleted on the old cluster. Each must be recoverable from some snapshot.
-    /// Before the last round, each must also be absent from this round's snapshot, in case the user gave the address of the wrong cluster.
+    /// The copied indices to delete because the old cluster no longer has their originals. A copy is deleted only if some snapshot could
+    /// restore it. Until the last round, a copy is also kept while this round's snapshot contains the index: the original may only appear
+    /// deleted because the user specified the wrong cluster's address.
     /// </summary>
     public List<string> Expired =>
     [
@@ -77,8 +79,8 @@ internal sealed record MovePlan(
     public MoveMark? MarkOf(string index) => MoveMark.Of(Site.Indices.GetValueOrDefault(index), Source);
 
     /// <summary>
-    /// Returns true if the original had a write block in its first round and still has it. A block added later is not kept, because it may
-    /// only have been set to stop the writers for the last round.
+    /// Returns true if the copy must stay read-only after the move: the original had a write block when it was first copied, and still has
+    /// it. A block added later is not copied, because the user may have set it only to stop writes for the last round.
     /// </summary>
     public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
@@ -112,15 +114,17 @@ internal sealed record MovePlan(
     }
 
     /// <summary>
-    /// Returns whether the copy has the same documents as the original. The snapshot size is compared as well as the last write, because a
-    /// snapshot taken during indexing can contain the last write but miss an earlier write. The next snapshot is then larger.
+    /// Returns whether the copy has the same documents as the original. Equal sequence numbers are not enough, because a snapshot taken
+    /// during indexing can contain the last write but miss an earlier write. The next snapshot is then larger, so the index's size in the
+    /// two snapshots is compared too.
     /// </summary>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
-    /// Returns whether the index was created after the snapshot. If the two times are too close to decide, the last round restores the
-    /// index. Comparing the copy with the original then shows whether the snapshot held a different index with the same name.
+    /// Returns whether the old cluster's index was created after the snapshot began. If the two times are too close to decide, the last
+    /// round assumes that the index is older and restores it. If that assumption is wrong, the later comparison of the copy with the
+    /// original fails.
     /// </summary>
     private bool IsNewerThanSnapshot(IndexDescription original)
     {

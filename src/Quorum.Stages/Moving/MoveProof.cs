@@ -5,9 +5,9 @@ using Quorum.Foundation;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Compares a copied index with its snapshot and its original. No documents are read, so more data does not lengthen the pause in writes.
-/// This is enough because Elasticsearch verifies each restored file's checksum, and equal sequence numbers show that the old shard has had
-/// no newer writes.
+/// Compares a copied index with its snapshot and its original. Only metadata is compared, so large indices do not lengthen the time for
+/// which applications must stop writing. Metadata is enough: Elasticsearch verifies each restored file's checksum, and equal sequence
+/// numbers show that the original has had no newer writes.
 /// </summary>
 internal static class MoveProof
 {
@@ -34,7 +34,7 @@ internal static class MoveProof
     }
 
     /// <param name="primaries">This cluster's primary shards.</param>
-    /// <param name="old">If null, the only check is that the copy's primary shards respond.</param>
+    /// <param name="old">The old cluster's state. If null, the only check is that the copy's primary shards respond.</param>
     /// <returns>Null when nothing differs.</returns>
     public static Obstacle? CompareWithOld(IndexSettings copy, ILookup<string, ShardFacts> primaries, OldState? old)
     {

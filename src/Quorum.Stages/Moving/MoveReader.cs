@@ -12,7 +12,7 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
 
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
-        // Send these requests in parallel, because applications cannot write during the last round.
+        // Send these requests in parallel to save time: applications cannot write until the last round has finished.
         var readingOld = old?.ReadAsync(request, cancellation);
         var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var listing = ListAsync();

@@ -41,7 +41,8 @@ internal sealed record MoveRequest(
                 InputProblem.Secret,
                 $"expected only scheme, host and port, e.g. https://old.example.com:9200; {OldLogin.Hint}"));
 
-        // This cluster cannot see a snapshot that is still in progress, so the newest visible snapshot may lack the last writes.
+        // The last round must not simply use the newest snapshot. This cluster cannot see a snapshot that is still in progress, so it could
+        // choose an older snapshot that lacks the last writes.
         if (isLast && giveUp is null && snapshot is null && oldCluster is null)
             problems.Add(new(
                 "MoveLast", "true", "add --move-old-cluster, or set --move-snapshot to a snapshot taken after the writers stopped"));

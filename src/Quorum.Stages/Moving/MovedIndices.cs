@@ -6,7 +6,10 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Makes the changes of a move. It closes, overwrites or deletes only indices that have its <see cref="MoveMark"/>.</summary>
+/// <summary>
+/// Applies a move's changes to this cluster's indices. Only indices that this move has marked (<see cref="MoveMark"/>) are ever closed,
+/// overwritten or deleted.
+/// </summary>
 internal sealed class MovedIndices(
     ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
 {
@@ -105,8 +108,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Records in an index's mark that its original is no longer read-only. A resumed run relies on the mark, because it makes the indices
-    /// writable without building a plan.
+    /// Records on each copied index whether its original has stopped being read-only. A resumed run needs this information on the copy,
+    /// because it makes the copies writable without comparing them with their originals again.
     /// </summary>
     public async Task NoteLiftedBlocksAsync(MovePlan plan)
     {
@@ -174,8 +177,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Deletes partly restored indices, whose data is all in the snapshot. They would keep the cluster red, which would block the
-    /// deployment that fixes the cause.
+    /// Deletes the indices whose restore failed partway. No data is lost, because the snapshot has all of it. If kept, these indices would
+    /// leave the cluster red, and a red cluster blocks the deployment that could fix the failure.
     /// </summary>
     private async Task RemoveHalfRestoredAsync(HashSet<string> failed)
     {

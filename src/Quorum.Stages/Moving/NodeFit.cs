@@ -77,7 +77,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         var unknown = new HashSet<string>();
         foreach (var (name, value) in doubtful)
         {
-            // The setting is really unknown only if the error continues after its name. Otherwise it is just not allowed on new indices.
+            // Elasticsearch also reports "unknown setting [name]" for a setting that is merely not allowed on new indices. The setting is
+            // really unknown only if more text follows the name.
             var error = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
             if (MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "")) unknown.Add(name);
         }

@@ -5,8 +5,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// A move whose last round has not run yet. It is detected only by the marks on its copied indices, which also reappear if those indices
-/// are later restored from a snapshot.
+/// A move whose last round has not run yet. Quorum detects such a move only by a marker setting on the copied indices. Restoring those
+/// indices from a snapshot also restores the marker, so the move then counts as unfinished again.
 /// </summary>
 /// <param name="AsOf">The start time of the newest snapshot that any of the indices was restored from.</param>
 internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset AsOf)

@@ -12,7 +12,7 @@ internal sealed partial class Headline(RunReport report)
 
     private readonly RunSubject _subject = report.Subject;
 
-    // LocalUp only prepares for the later commands, so it is left out unless it failed or was the only stage.
+    // The headline omits the LocalUp stage, which only starts the embedded AWS, unless that stage failed or was the only stage.
     private readonly List<StageOutcome> _stages =
     [
         .. report.Stages.Where(stage =>
@@ -24,8 +24,8 @@ internal sealed partial class Headline(RunReport report)
     private string Cluster => NamesDeployedCommit ? $"{report.ClusterName} at {_subject.DeployedCommit}" : report.ClusterName;
 
     /// <summary>
-    /// True when the headline shows the deployed commit instead of the checkout's commit. A read-only command gives the same result from
-    /// any checkout.
+    /// True if the headline shows the deployed commit instead of the checkout's commit. This applies to read-only commands, whose result
+    /// does not depend on the checkout.
     /// </summary>
     private bool NamesDeployedCommit =>
         _subject.DeployedCommit is not null && !_stages.Exists(stage => _subject.IsOfTheDeployment(stage.Stage));
@@ -49,7 +49,7 @@ internal sealed partial class Headline(RunReport report)
         var lastChange = works.FindLast(stage => stage.Result == StageResult.Changed);
         if (lastChange is not null) return $"is done{Detail(lastChange)}";
 
-        // Show the reason only for a single stage, because each stage of a deployment has a different reason.
+        // Show why there was nothing to do only if a single stage ran. In a deployment, each stage has a different reason.
         var reason = works is [var only] ? Detail(only) : "";
         return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
     }

@@ -19,8 +19,8 @@ namespace Quorum.Reports;
 internal sealed class RunReporter(QuorumSettings settings, RunResults results, RunSubject subject)
 {
     /// <summary>Returns the checkout's short commit hash for display, or null without git.</summary>
-    /// <param name="deploys">Uncommitted changes are mentioned only for a deployment, because commands such as PinAmi edit files
-    /// themselves.</param>
+    /// <param name="deploys">True for a deployment, in which case the text also mentions uncommitted changes. Other commands omit them,
+    /// because commands such as PinAmi create uncommitted changes themselves.</param>
     public static string? CommitOf(string root, bool deploys = false)
     {
         var checkout = new Checkout(root);

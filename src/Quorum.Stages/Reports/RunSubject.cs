@@ -22,7 +22,10 @@ internal sealed record RunSubject
     /// <summary>Problems that the smoke test found outside its checks. Each is a phrase that can follow the word "found".</summary>
     public IReadOnlyList<string> Findings { get; init; } = [];
 
-    /// <summary>The detailed warnings for the findings. They are kept here because a failed smoke test returns no outcome.</summary>
+    /// <summary>
+    /// The detailed warnings about the problems that the smoke test found outside its checks. Warnings normally belong to a stage's
+    /// outcome, but a failed smoke test returns no outcome.
+    /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];
 
     /// <summary>

@@ -46,7 +46,8 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     }
 
     /// <summary>
-    /// Returns the input that limits the next run to this environment. It is omitted if production is still to be deployed after staging.
+    /// Returns the workflow input that limits the suggested run to this job's environment. Returns an empty string in a staging job whose
+    /// run must still deploy production.
     /// </summary>
     private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
     {
@@ -62,7 +63,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
 
     private string Start(string advice, string environment, bool hasSucceeded)
     {
-        // Repeat the options of a failed run. Otherwise the next run would hit the refusals that these options overrode.
+        // Repeat the failed run's options in the suggested command. Without them, the checks that they overrode would refuse the next run.
         var typed = hasSucceeded ? "" : $"{Advice.Again}";
         var inputs = InputsIn($"{typed} {advice}");
         if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");

@@ -60,7 +60,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         var stopped = refusing is [] ? "" : $", and the shippers of {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
             $"Nothing was changed: the repair would permanently discard everything written to {shards} after the snapshot.",
-            $"if no volume has that data any more{stopped}: {session.Run.Settings.Consent.Confirming}");
+            $"if no volume has that data any more{stopped}, confirm the repair: {session.Run.Settings.Consent.Confirming}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
@@ -103,7 +103,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
-            // Do not abandon the repair once the index is replaced, because only the verified copy still has the surviving shards.
+            // Abandoning a repair deletes its temporary index. That is unsafe once the restore over the damaged index has begun, because
+            // only the temporary index then has the data of the surviving shards.
             if (store.Record.Of(index.Name) is null || await repair.HasReplacedAsync(Cancellation)) throw;
 
             _left.Add(failure is UnfaithfulCopyException
@@ -119,8 +120,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
     }
 
     /// <summary>
-    /// Returns whether Elasticsearch clearly rejected the request. After a missing or partial response the effect is unknown, so the
-    /// repair's record must be kept.
+    /// Returns whether Elasticsearch clearly rejected the request. After a missing or partial response, the request may have taken effect,
+    /// so the repair must stay recorded as unfinished.
     /// </summary>
     private static bool IsRefusal(Exception failure) =>
         failure is ElasticsearchException { Status: not null, Type: not ElasticsearchException.TypePartial };
@@ -132,7 +133,10 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         return new(index, new($"{index}: {failure.Message}", remedy));
     }
 
-    /// <summary>Prepares the repair. After Ctrl+C or a lost response it unblocks writes, because the next run starts over anyway.</summary>
+    /// <summary>
+    /// Prepares the repair, which blocks writes to the index. After Ctrl+C or a lost response, the block is removed again, because the next
+    /// run starts the repair from the beginning anyway.
+    /// </summary>
     private async Task PrepareAsync(IndexRepair repair, DamagedIndex index)
     {
         try
@@ -150,7 +154,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
     }
 
     /// <summary>
-    /// Finishes the repair of one index. If that fails, the index keeps its record and its copy, and the other repairs continue.
+    /// Finishes the repair of one index. After a failure, the repair stays recorded as unfinished and its temporary index is kept. The
+    /// repairs of other indices continue.
     /// </summary>
     private async Task FinishAsync(string index, bool resumes)
     {

@@ -66,8 +66,9 @@ internal sealed record RestoreDataCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns true only if the cluster state is partly replaced. Other failures print a next step for each index, and repeating the
-    /// command would fail again. An unfinished repair is tracked in its own record.
+    /// Returns true if the failed restore must stay recorded as unfinished, which is only when the cluster state is partly replaced. After
+    /// other failures, repeating the command would fail again, so the error gives a next step for each index. Unfinished repairs of lost
+    /// shards are tracked separately.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
@@ -102,8 +103,8 @@ internal sealed record RestoreDataCommand(
     }
 
     /// <summary>
-    /// Applies the definitions in <c>cluster/</c>. An outdated checkout only causes a warning, so that it neither removes a colleague's
-    /// users nor fails the restore.
+    /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
+    /// added. The restore then prints a warning instead of failing.
     /// </summary>
     private static async Task<StageOutcome> ApplyFolderAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
@@ -278,7 +279,7 @@ internal sealed record RestoreDataCommand(
         throw new StageException(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
                 + $"{RestoreSelection.Listed(wrong)}.",
-            "unless a client has written to them already, do not rely on this snapshot: "
+            "a client's writes since the restore would explain the difference; otherwise, do not rely on this snapshot: "
                 + "restore the indices from another snapshot under new names");
     }
 }

@@ -21,7 +21,8 @@ internal sealed class RestorePlanner(RestoreSession session)
     {
         if (Record is not null && !await RecordAppliesAsync(request, site)) session.DropRecord();
 
-        // The record is written after the replaced indices are deleted. A resumed run therefore skips the deletion and keeps newer data.
+        // A restore is recorded in SSM only after it has deleted the indices that it replaces. If a record exists, do not delete those
+        // indices again, because they may hold newer data by now.
         var replaced = ReplacedData.None;
         if (request.Replaces && Record is null)
             (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);
@@ -36,8 +37,9 @@ internal sealed class RestorePlanner(RestoreSession session)
     }
 
     /// <summary>
-    /// Returns whether the record of an interrupted restore still applies. The record may be months out of date, because Elasticsearch
-    /// finishes a restore even after Quorum exits. Data lost since then must be restored from the newest snapshot.
+    /// Returns whether this run should resume the interrupted restore that is recorded in SSM. Elasticsearch finishes a restore even after
+    /// Quorum exits, so the recorded restore may have finished months ago. If data has been lost again since then, it must be restored from
+    /// the newest snapshot instead of the recorded snapshot.
     /// </summary>
     private async Task<bool> RecordAppliesAsync(RestoreRequest request, RestoreSite site)
     {

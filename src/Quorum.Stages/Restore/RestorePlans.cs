@@ -36,14 +36,14 @@ internal sealed record RestorePlans(
             throw new StageException(
                 $"Nothing was changed: the restore needs confirmation, because {RestoreSelection.Listed(Replaced.Names)} "
                     + "would be deleted first.",
-                $"if you do not need the current data in these indices, and their writers are stopped: {consent.Confirming}");
+                $"if you do not need the current data in these indices, and their writers are stopped, confirm: {consent.Confirming}");
 
         if (!State.NeedsConfirm || consent.Confirms(confirm)) return;
 
         throw new StageException(
-            $"Nothing was changed: replacing {Words.List(First.Features)} could not be undone, "
-                + "because a red cluster's current state cannot be saved first.",
-            $"if you accept losing what the plan lists as \"gone\": {consent.Confirming}");
+            $"Nothing was changed: the restore needs confirmation, because replacing {Words.List(First.Features)} could not be undone. "
+                + "The cluster is red, so its current state cannot be saved first.",
+            $"if you accept losing what the plan lists as \"gone\", confirm: {consent.Confirming}");
     }
 
     /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>

@@ -14,7 +14,7 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Restore;
 
 /// <summary>
-/// What the steps of one restore share: the connection, the repository and the record.
+/// The state that the steps of one restore share: the connection, the snapshot repository, and the progress recorded in SSM.
 /// </summary>
 internal sealed class RestoreSession
 {
@@ -153,7 +153,7 @@ internal sealed class RestoreSession
     /// <summary>Ignores the outdated record of an earlier restore, so that this run starts from the beginning.</summary>
     public void DropRecord() => Record = null;
 
-    /// <summary>Saves the state that the restore replaces, and writes the record.</summary>
+    /// <summary>Takes a snapshot of the cluster state that will be replaced, and records in SSM that the restore has begun.</summary>
     public async Task<RestoreRecord> BeginAsync(RestorePlans plans, RestoreRequest rest)
     {
         var plan = plans.First;
@@ -171,7 +171,7 @@ internal sealed class RestoreSession
         return record;
     }
 
-    /// <summary>Waits for the replicas, and clears the record.</summary>
+    /// <summary>Waits for the replicas, and removes the restore from the unfinished restores in SSM.</summary>
     public async Task FinishAsync(RestorePlans plans)
     {
         var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
@@ -187,8 +187,8 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// Migrates the unfinished shard refills that an earlier release stored in the restore record to the repair record. Call this before
-    /// writing anything else.
+    /// Moves the unfinished shard repairs of an earlier Quorum release from the SSM parameter for restores to the SSM parameter for
+    /// repairs. Call this before writing anything else.
     /// </summary>
     public async Task AdoptRefillsAsync(RepairStore repairs)
     {

@@ -39,7 +39,7 @@ internal sealed class StateRestore(RestoreSession session)
         var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
         var changes = $"all changes to {Words.List(plan.Features)} since the snapshot";
         lines.Add(isKept
-            ? $"  gone    {changes}; they are saved first in snapshot quorum-{RestoreSelection.Undo}-…"
+            ? $"  gone    after the restore: {changes}; they are saved first in snapshot quorum-{RestoreSelection.Undo}-…"
             : $"  gone    permanently: {changes}; they cannot be saved first, because the cluster is red");
 
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
@@ -120,8 +120,8 @@ internal sealed class StateRestore(RestoreSession session)
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)
             throw new StageException(
-                "Nothing was changed: Kibana would need a new service token. "
-                    + "Creating it requires a tunnel, because RunCommand would keep the token in its history.",
+                "Nothing was changed: Kibana would need a new service token after the restore. "
+                    + "Creating it requires a Session Manager tunnel, because RunCommand would keep the token in its history.",
                 $"install session-manager-plugin, then run {Advice.Again}");
     }
 

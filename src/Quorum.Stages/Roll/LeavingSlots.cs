@@ -103,8 +103,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns true if the settings remove a slot or change its roles for the first time. A change that an earlier run accepted is
-    /// rechecked by RollService instead, which may have to restart the cluster first.
+    /// Returns true if the settings remove a slot or change its roles, and no earlier run has accepted that change. An accepted change is
+    /// checked again later, in RollService, because the cluster may have to be restarted before the check can run.
     /// </summary>
     private bool RemovesSlotOrChangesRoles(InfraOutputs present)
     {
@@ -119,8 +119,8 @@ internal sealed class LeavingSlots(StageContext context)
         var settings = context.Settings;
         var infra = await SlotKeeping.KeepAsync(settings.Infra, present, context.Aws.Ec2, released, cancellation);
 
-        // After a failed update, a slot that is missing from the outputs may still have an Auto Scaling group. That group may be deleted if
-        // the slot runs no node.
+        // After a failed stack update, a slot that is missing from the stack's outputs may still have an Auto Scaling group. Allow Pulumi
+        // to delete that group if the slot runs no node.
         var idle = present.KeptVolumes.Select(slot => slot.Name).ToList();
         if (idle.Count > 0 && await AnyRunsAsync(idle, cancellation)) idle = [];
 

@@ -45,9 +45,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
 
     /// <summary>
-    /// Returns whether the deployment can run as a single roll to the new instance types. If there are other changes, the instances are
-    /// normally replaced last, so that a failing image can still be rolled back. The exception is a slot that is down, because it may need
-    /// the new instance's memory to start.
+    /// Returns whether one roll can both deploy the changes and switch the instance types. If anything besides the types changes, a second
+    /// roll normally replaces the instances, so that a failing image can still be rolled back. But if a slot is down, one roll does both,
+    /// because that slot may need the new instance's memory to start.
     /// </summary>
     public async Task<bool> CanBeSingleRollAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {

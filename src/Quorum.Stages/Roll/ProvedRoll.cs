@@ -16,8 +16,8 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Rolls the slots to a goal while test clients write and read, then verifies that no acknowledged write was lost. Running it again resumes
-/// an interrupted roll, and otherwise changes nothing.
+/// Rolls the slots to a target state while test clients write and read, then verifies that no acknowledged write was lost. A second run
+/// resumes the roll if it was interrupted, and otherwise changes nothing.
 /// </summary>
 internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluster)
 {
@@ -29,7 +29,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     /// <param name="stage">The stage name for the outcome.</param>
     /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
     /// <exception cref="StageException">
-    /// The write proof failed. <see cref="StageException.Evidence"/> contains the results so far.
+    /// The check for lost writes failed. <see cref="StageException.Evidence"/> contains the results so far.
     /// </exception>
     public async Task<StageRun<RolledCluster>> RunAsync(
         string stage, Goal goal, Policy policy, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -48,7 +48,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 
     /// <summary>Works like <see cref="RunAsync"/>, but slots may also leave or change their roles.</summary>
     /// <param name="afterwards">
-    /// Further rolls to run during the same write proof. Each goal is requested after the previous goal is reached.
+    /// Further rolls to run while the same test clients keep writing. Each roll's target state is computed after the previous roll has
+    /// finished.
     /// </param>
     public async Task<StageRun<RolledCluster>> ReshapeAsync(
         string stage,
@@ -71,7 +72,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         };
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
-        // A roll of only some slots needs its own adapters, because an adapter identifies slots by their position in the goal.
+        // The adapters for AWS and Elasticsearch identify a slot by its position in the roll's list of slots. A roll of only some slots has
+        // a different list, so it needs its own adapters.
         RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? allSlots : World(connect, history, progress);
 
         async Task DriveAsync()
@@ -160,7 +162,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                     outcome = await new InterruptedSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
 
-            // Reload the synonyms if the cluster had no master before the roll, because its nodes then all started at the same time.
+            // If the cluster had no master before the roll, all nodes started at the same time. A shard that started before the synonyms
+            // index then runs without synonyms, so reload them.
             if (_proof.Before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
             return new(outcome, new(report, _proof.Before, _proof.Result));
@@ -204,7 +207,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     }
 
     /// <summary>
-    /// Builds the error for a halted roll. If Status finds a problem that a retry cannot fix, that problem's advice replaces the roll's.
+    /// Builds the error for a halted roll. If the diagnosis that Status uses finds a problem that a retry cannot fix, the error gives the
+    /// advice for that problem instead of the roll's own advice.
     /// </summary>
     private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {

@@ -13,8 +13,8 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. It uses the same order, safety
-/// rules and write proof as any roll, and keeps the task definition revisions.
+/// Replaces each instance that is older than its launch template, or for which EC2 has scheduled an event. The command uses the same order,
+/// safety rules and check for lost writes as any roll, and keeps the task definition revisions.
 /// </summary>
 /// <param name="SlotToRefresh">If set, only these slots' instances are replaced, even if they are up to date.</param>
 internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : Command
@@ -73,7 +73,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         var all = await cluster.Site.RefreshGoalAsync(run.Cancellation);
         if (SlotToRefresh is not null) return new(await OnlyTheSlotsAsync(run, cluster, all));
 
-        // An older IAM role may lack permission to read scheduled events. It must still be able to roll out a new AMI.
+        // An older IAM role may lack permission to read scheduled events. Continue without the events, so that such a role can still roll
+        // out a new AMI.
         (IReadOnlyList<ScheduledEvent> Events, string? WhyUnread) read = await AwsFailures.OrElse(
             unread => ([], unread.Message),
             async () => (await ScheduledEvents.ReadAsync(run.Context.Aws.Ec2, all.ClusterName, run.Cancellation), (string?)null));
@@ -89,7 +90,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
     }
 
     /// <summary>
-    /// Returns the goal for the named slots. Their instance ids are recorded, so that a resumed run does not replace the new instances too.
+    /// Returns the target state for replacing the instances of the specified slots. The old instance ids are recorded, so that a resumed
+    /// run does not replace the new instances too.
     /// </summary>
     private async Task<Goal> OnlyTheSlotsAsync(CommandRun run, ProvisionedCluster cluster, Goal all)
     {

@@ -11,7 +11,7 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Restarts nodes with their current image and configuration, using the same order, safety rules and write proof as any roll.
+/// Restarts nodes with their current image and configuration, using the same order, safety rules and check for lost writes as any roll.
 /// </summary>
 /// <param name="SlotToRestart">Slot names joined by +, or null for all slots.</param>
 internal sealed record RestartCommand(string? SlotToRestart = null) : Command

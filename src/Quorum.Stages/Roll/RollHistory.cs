@@ -7,7 +7,7 @@ using Quorum.Status;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Collects the rolls of one stage and the reshaping steps between them, and reports them as one roll.
+/// Combines a stage's rolls into one report, together with the steps between the rolls that remove slots or change their roles.
 /// </summary>
 internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progress)
 {
@@ -19,7 +19,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     public List<RollResult> Rolls { get; } = [];
 
-    /// <summary>The error that stopped the reshaping between two rolls, or null if there was none.</summary>
+    /// <summary>The error that stopped a change of slots or roles between two rolls, or null if there was none.</summary>
     public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
     /// <summary>
@@ -110,7 +110,10 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     private static bool ClearsReshaping(JournalEntry step) =>
         step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
 
-    /// <summary>Returns when the slot was removed. A Stop step of a reshaping always means that the slot leaves the cluster.</summary>
+    /// <summary>
+    /// Returns when the slot was removed. This is the time of its Stop step, because only slots that leave the cluster are stopped outside
+    /// a roll.
+    /// </summary>
     private DateTimeOffset? StopOf(string slot) =>
         _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
 

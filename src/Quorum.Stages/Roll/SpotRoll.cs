@@ -9,15 +9,16 @@ using Quorum.Running;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Replaces Spot instances with On-Demand instances, using the safety rules and write proof of a roll. The task definition revisions are
-/// kept.
+/// Replaces Spot instances with On-Demand instances, using the same safety rules and check for lost writes as any roll. The task definition
+/// revisions are kept.
 /// </summary>
 internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
 {
     public const string Reason = "to move from Spot to On-Demand";
 
     /// <summary>
-    /// Replaces the Spot instances after the deployment's main roll, because the cluster may need that roll to become healthy enough.
+    /// Replaces the Spot instances after the deployment's main roll. The main roll comes first, because the cluster may be too unhealthy
+    /// for an instance replacement until that roll has run.
     /// </summary>
     public async Task<StageRun<RolledCluster>> FollowAsync(StageOutcome outcome, RolledCluster rolled)
     {
@@ -27,7 +28,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
         if (movable.Count < onSpot?.Count)
             outcome = outcome.Advising(
-                "a slot cannot leave Spot while a rollback holds back its new instance type; revert the change of instance type");
+                "a slot stays on Spot, because its On-Demand instance would have a new instance type, which the rollback in effect blocks; "
+                    + "revert the change of instance type");
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);
@@ -46,8 +48,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var roll = new ProvedRoll(run.Context, cluster);
         var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
-        // Update the stack, which still has the previous purchase option. Skip this if RollService runs on its own, because it must not
-        // apply the checkout's infrastructure.
+        // Update the Pulumi stack, which still lists the slots as Spot. Skip the update if RollService runs without ProvisionInfra, because
+        // such a run must not apply the checkout's infrastructure changes.
         if (run.Results.Infra is not null)
         {
             var update = new StackUpdate(run.Context, run.Progress);

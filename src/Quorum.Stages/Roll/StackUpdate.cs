@@ -17,7 +17,9 @@ using Quorum.Verification;
 
 namespace Quorum.Roll;
 
-/// <summary>Updates the Pulumi stack from <c>infra/</c> if its guards pass. The caller must hold the cluster's lock.</summary>
+/// <summary>
+/// Updates the Pulumi stack from <c>infra/</c> if the planned changes pass the safety checks. The caller must hold the cluster's lock.
+/// </summary>
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
     /// <summary>True if the update deploys this checkout's settings. False for a follow-up to an earlier update.</summary>
@@ -84,7 +86,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             : $"would {Words.List(kinds)} of the resources";
     }
 
-    /// <exception cref="StageException">A guard would stop the update.</exception>
+    /// <exception cref="StageException">A safety check would refuse the planned changes.</exception>
     public async Task<StackPlan> PlanAsync(CancellationToken cancellation)
     {
         await context.CheckAccountOnAwsAsync(progress, cancellation);
@@ -114,8 +116,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     };
 
     /// <summary>
-    /// Applies new tags to the resources outside the stack. New tags are detected as a planned update of the snapshot bucket, which exists
-    /// even after Destroy. Retagging runs before the stack update, so that a retry still finds the bucket in its plan.
+    /// Applies changed tags to the resources that Pulumi does not manage. Quorum detects changed tags by Pulumi's plan to update the
+    /// snapshot bucket, a resource that exists even after Destroy. Retagging must run before the stack update: afterwards the bucket is up
+    /// to date, so a retry would not detect the change.
     /// </summary>
     private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
@@ -128,8 +131,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
     private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
-        // Pulumi does not use Quorum's AWS clients, so the change is announced here. It only counts as preparation, because Pulumi may
-        // still find the stack locked.
+        // Quorum's AWS clients record a command as in progress before its first write. Pulumi does not use those clients, so record the
+        // command here. The cluster does not count as changed yet, because Pulumi may still find the stack locked.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         if (IsPartOfDeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);

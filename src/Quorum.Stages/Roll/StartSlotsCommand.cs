@@ -16,7 +16,9 @@ internal sealed record StartSlotsCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>Returns false, because ECS keeps trying to start a failed slot by itself. Status reports why the slot fails.</summary>
+    /// <summary>
+    /// Returns false: a failure leaves no unfinished work, because ECS keeps trying to start the slot. Status reports why the slot fails.
+    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)

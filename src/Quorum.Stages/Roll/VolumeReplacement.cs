@@ -71,7 +71,8 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
     }
 
     /// <summary>
-    /// Removes the slot's node from the roll record, so that the same-node rule of an unfinished roll accepts a new node.
+    /// Deletes the node id that an unfinished roll has recorded for the slot. The roll would otherwise expect the same node to rejoin, but
+    /// a new volume starts a new node.
     /// </summary>
     private async Task ForgetItsNodeAsync()
     {

@@ -11,9 +11,9 @@ namespace Quorum.Roll;
 internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
 {
     /// <summary>
-    /// Empties the data folder. The task definition outlives this run, so the script refuses to run after its deadline,
-    /// on another slot's volume, or beside a running node. Its arguments are the data folder, the slot and the
-    /// deadline.
+    /// The script that empties the data folder. Its task definition outlives this run and could be started again. The script therefore
+    /// refuses to run after its deadline, on another slot's volume, or while a node is running. Its arguments are the data folder, the slot
+    /// and the deadline.
     /// </summary>
     internal const string Script = """
         set -eu

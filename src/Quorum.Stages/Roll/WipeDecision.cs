@@ -48,8 +48,9 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     private static bool IsOurCluster(Observation seen) => seen.Cluster.Unread is null && seen.Cluster.ClusterUuid == seen.Bootstrapped;
 
     /// <summary>
-    /// Returns the goal after the wipe. If a roll is unfinished, the slot gets the revision that it ran before that roll. This does not
-    /// apply once any node runs a newer version, because shard copies never move to an older version.
+    /// Returns the target state for restarting the slot after the wipe. If a roll is unfinished, the slot normally gets the revision that
+    /// it ran before that roll. The exception is when any node already runs a newer Elasticsearch version, because that node's shards could
+    /// not be copied to a slot with the older version.
     /// </summary>
     public Goal GoalOf(Observation seen, RollRecord? record)
     {

@@ -9,14 +9,14 @@ using Quorum.Secrets;
 namespace Quorum.Roll;
 
 /// <summary>
-/// Empties the volume of a slot that cannot join, and starts it as a new node, which gets its copies from the others.
-/// It refuses unless every shard has a started copy elsewhere. No option overrides that.
+/// Empties the volume of a slot that cannot join the cluster. The slot then starts as a new node and recovers its shards from the other
+/// nodes. The wipe is refused unless every shard has a started copy on another node, and no option overrides that check.
 /// </summary>
 /// <param name="NewVolume">Gives the slot a new volume instead of wiping, and keeps the old volume unchanged.</param>
 /// <param name="Confirm">The cluster's name. It allows replacing a volume that may hold a shard's only copy.</param>
 internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
 {
-    /// <summary>This goal is recorded once the volume is empty.</summary>
+    /// <summary>The value that is recorded once the volume is empty, so that a resumed run knows that the wipe succeeded.</summary>
     private const string Emptied = "emptied";
 
     private const string Permissions = "ecs:UpdateService, ecs:RegisterTaskDefinition, ecs:StartTask, ssm:PutParameter";
@@ -57,7 +57,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
             remedy = $"the next Deploy retries version {configured}: fix the cause of the failure first, or configure version {version}";
 
         var summary = isEmptied
-            ? $"{SlotToWipe} was emptied and has joined with {version}; the cluster is green"
+            ? $"{SlotToWipe} was emptied and has joined with Elasticsearch {version}; the cluster is green"
             : $"{SlotToWipe} has joined since the interrupted run, so it was left as it is";
         return outcome with { Summary = summary, Next = remedy };
     }
@@ -74,12 +74,12 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var record = await cluster.Site.Store.ReadRecordAsync(present, run.Cancellation);
         var version = SlotIn(new WipeDecision(present, slot).GoalOf(seen, record)).Version;
 
-        var what = $"would empty the volume of {SlotToWipe} and start it with {version}";
+        var what = $"would empty the volume of {SlotToWipe} and start the slot with Elasticsearch {version}";
         return StageOutcome.Planned(Name, $"{what}; every shard has a started copy elsewhere");
     }
 
     /// <returns>
-    /// The goal with which the slot starts again, and whether its volume is known to have been emptied.
+    /// The target state for restarting the slot, and whether the slot's volume is known to have been emptied.
     /// </returns>
     private async Task<(Goal Goal, bool IsEmptied)> WipeAsync(CommandRun run, ProvisionedCluster cluster)
     {
@@ -92,7 +92,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         goal ??= await EmptyAsync(run, cluster, slot, record);
         if (record is null) return (goal, isEmptied);
 
-        // The same-node rule must not expect the previous node, and a rollback that failed on the wiped data must not resume.
+        // Update the recorded roll. It must not expect the slot's old node id, because the wiped slot joins as a new node. It must also not
+        // resume a rollback that failed because of the data that is now wiped.
         record = record.WithoutNodeOf(slot);
         if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
         await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);
@@ -100,8 +101,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     }
 
     /// <summary>
-    /// Returns a goal that leaves the slot unchanged if its node has joined the cluster since an interrupted run, because a cluster member
-    /// is never wiped. Returns null if the volume must still be emptied.
+    /// Checks whether the slot's node has joined the cluster since an interrupted run. If so, returns a target state that leaves the slot
+    /// unchanged, because a cluster member is never wiped. Returns null if the volume must still be emptied.
     /// </summary>
     private static async Task<Goal?> GoalIfJoinedAsync(CommandRun run, ProvisionedCluster cluster, int slot)
     {
@@ -120,7 +121,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         await RequireSafeAsync(cluster, slot, run.Cancellation);
         await StopAsync(run, cluster, slot, wipe);
 
-        // Another node may have failed meanwhile.
+        // Repeat the safety check, because another node may have failed in the meantime.
         var seen = await RequireSafeAsync(cluster, slot, run.Cancellation);
         var goal = new WipeDecision(present, slot).GoalOf(seen, record);
 

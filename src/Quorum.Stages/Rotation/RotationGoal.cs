@@ -5,14 +5,15 @@ using Quorum.Secrets;
 namespace Quorum.Rotation;
 
 /// <summary>
-/// The target state of a rotation. It is recorded so that a resumed run neither repeats a step nor starts a new rotation.
+/// The target state of a rotation of certificates and passwords. It is recorded so that a resumed run neither repeats a step nor starts a
+/// new rotation.
 /// </summary>
-/// <param name="Certificates">The generation of the slots' certificates after the rotation.</param>
-/// <param name="FormerUsers">Quorum's users that were active when the rotation began. Each is replaced by the alternate user of the same
-/// role.</param>
+/// <param name="Certificates">The sequence number that the slots' set of certificates has after the rotation.</param>
+/// <param name="FormerUsers">Quorum's Elasticsearch users that were active when the rotation began. Each role has two users, and the
+/// rotation switches to the inactive user.</param>
 internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)
 {
-    /// <summary>Returns the goal for a new rotation, or for a rotation that resumes without a record.</summary>
+    /// <summary>Returns the target state for a new rotation, or for a resumed rotation whose target state was not recorded.</summary>
     public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
     {
         if (ResumesAfterClientRestart(state, clientsRestarted)) users = [];
@@ -22,8 +23,8 @@ internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> Form
     }
 
     /// <summary>
-    /// Returns true if the rotation resumes after pausing for clients to restart. Its passwords are then already changed, so it replaces no
-    /// more users.
+    /// Returns true if the rotation resumes after pausing for clients to restart. The passwords were changed before the pause, so the
+    /// resumed run does not change them again.
     /// </summary>
     public static bool ResumesAfterClientRestart(TlsState state, bool clientsRestarted) => clientsRestarted && state.Step is not null;
 

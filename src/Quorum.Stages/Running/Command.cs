@@ -6,8 +6,8 @@ using Quorum.Running.Unfinished;
 namespace Quorum.Running;
 
 /// <summary>
-/// The base of all commands. A command defines its options, effect, preview and work, and <see cref="CommandRunner"/> does the rest. The
-/// parameters of a command's record are its options, as the user typed them.
+/// The base of all commands. A command defines its options, what it changes, its dry run and its real run. <see cref="CommandRunner"/> does
+/// the rest. A command's constructor parameters are its options, as the user typed them.
 /// </summary>
 internal abstract record Command
 {
@@ -34,14 +34,14 @@ internal abstract record Command
     public virtual bool StopsNodes => false;
 
     /// <summary>
-    /// True if the command may use the run's cached facts. Commands that stop or delete something always read fresh data. Commands that
-    /// keep a port open also do, because another run may replace the task that they connect to.
+    /// True if the command may use responses that were cached earlier in the run. Commands that stop or delete something always read fresh
+    /// data. Commands that keep a port open also read fresh data, because another run may replace the task that they connect to.
     /// </summary>
     public virtual bool SharesFacts => !StopsNodes && !RunsUntilInterrupted;
 
     /// <summary>
-    /// True if the command's guards accept <c>--allow</c>. The last such command of a run reports any <c>--allow</c> values that were not
-    /// needed.
+    /// True if <c>--allow</c> can override this command's safety checks. The last such command of a run reports any <c>--allow</c> values
+    /// that were not needed.
     /// </summary>
     public virtual bool TakesAllow => DeploysAs is nameof(Advice.ProvisionInfra) or "RollService";
 

@@ -11,7 +11,7 @@ internal sealed record CommandRun(
 {
     public QuorumSettings Settings => Context.Settings;
 
-    /// <summary>The command's entry in the record of work in progress.</summary>
+    /// <summary>The command's entry in the list of unfinished commands that Quorum keeps in SSM.</summary>
     public Work Work { get; init; } = Work.None;
 
     public IProgress<StageProgress> Progress => Output;

@@ -15,6 +15,9 @@ internal enum Effect
     /// <summary>The command changes the stack and holds the cluster's lock. On an interruption, Pulumi is given time to finish.</summary>
     ChangesStack,
 
-    /// <summary>The command stops the embedded AWS. The lock must be free, but is not taken, because the embedded AWS stores it.</summary>
+    /// <summary>
+    /// The command stops the embedded AWS. No other run may hold the cluster's lock. The command does not take the lock itself, because the
+    /// lock is stored in the embedded AWS that it stops.
+    /// </summary>
     StopsLocalCloud,
 }

@@ -38,8 +38,8 @@ public static class MissingAccess
     };
 
     /// <summary>
-    /// Detects a credentials error by its text. Rolls, checks and Pulumi only quote AWS's response and wrongly suggest a missing
-    /// permission. Their message is kept, and only the advice is replaced.
+    /// Detects a credentials error by its text. Errors from rolls, checks and Pulumi contain AWS's response only as text, and their advice
+    /// wrongly suggests a missing permission. The error's message is kept, and only its advice is replaced.
     /// </summary>
     private static StageException? ByItsText(Exception error)
     {

@@ -8,8 +8,9 @@ using Quorum.Rollout;
 namespace Quorum.Running;
 
 /// <summary>
-/// Stores a cluster's records in SSM. A record that is too large is refused before it is sent, a damaged record counts as absent, and
-/// fields from a newer release are ignored. Errors are translated by <see cref="AwsFailures.Classify"/>.
+/// Stores Quorum's state for a cluster in SSM, with one parameter for each record. A record that is too large is refused before it is sent,
+/// a damaged record counts as absent, and fields from a newer release are ignored. Errors are translated by
+/// <see cref="AwsFailures.Classify"/>.
 /// </summary>
 /// <param name="path">The cluster's path in SSM.</param>
 internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string path)

@@ -6,7 +6,8 @@ namespace Quorum.Secrets;
 /// <summary>Reconstructs a deleted <c>tls/state</c> parameter from the certificates in SSM and the slots' revisions.</summary>
 internal static class LostTlsState
 {
-    /// <param name="hasNextCa">True if a rotation is in progress and has not finished its second roll.</param>
+    /// <param name="hasNextCa">True if a CA rotation is in progress and has not finished its second roll, which installs the new
+    /// certificates.</param>
     public static TlsState From(LostParameters lost, bool hasNextCa)
     {
         var nodes = lost.Containers.Where(container => container.Secrets?.Exists(IsCertificate) == true).ToList();
@@ -28,7 +29,7 @@ internal static class LostTlsState
         };
         if (!hasNextCa) return state;
 
-        // The previous generation's certificates stay in SSM until the rotation's second roll has finished.
+        // The previous certificates stay in SSM until the rotation's second roll has given every node its new certificate.
         var previous = $"{lost.Names.Tls}/{newest - 1}/";
         var isInSecondRoll = lost.Existing.Any(name => name.StartsWith(previous, StringComparison.Ordinal));
         return isInSecondRoll

@@ -42,7 +42,7 @@ public sealed record IndexDigest(long Count, string Sha256)
         await ReadUpToAsync(client, index, MostDocuments, cancellation) is { Sha256: not "" } digest
             ? digest
             : throw new StageException(
-                $"Index {index} has more than {MostDocuments} documents.",
+                $"Index {index} has more than {MostDocuments} documents, which is too many for a checksum.",
                 $"choose a smaller index: {Advice.To("RestoreDrill").With("--drill-index", "NAME")}");
 
     /// <summary>Systems Manager keeps the output of a command, so the bastion makes the same sum with digest.py.</summary>

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Takes a new snapshot if a node restart left the last one partial. This can happen because a rollback does not wait for snapshots,
-/// because a roll found no gap between backups, or because a snapshot began between the last poll and a node's stop.
+/// Takes a new snapshot if a node restart left the last snapshot partial. A roll normally waits for running snapshots, but not if it is a
+/// rollback or if backups run without a pause. A snapshot can also begin between the roll's last check and a node's stop.
 /// </summary>
 internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
 {

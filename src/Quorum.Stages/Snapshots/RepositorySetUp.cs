@@ -10,7 +10,10 @@ namespace Quorum.Snapshots;
 /// <param name="isLocal">A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</param>
 internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, bool isLocal)
 {
-    /// <summary>How long to wait for the first backup. It copies all data, and the cluster's lock should not be held that long.</summary>
+    /// <summary>
+    /// How long a deployment waits for the first backup. That backup copies all data, so waiting until it finishes could hold the cluster's
+    /// lock for too long.
+    /// </summary>
     private static readonly TimeSpan ForFirstBackup = TimeSpan.FromMinutes(10);
 
     private bool IsBackup => snapshots.Goal.Name == RepositoryGoal.BackupName;
@@ -21,7 +24,8 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
         var fact = IsBackup ? "Backups" : "Snapshots";
         try
         {
-            // The listing begins early, to share one RunCommand with the check of the repository. A changed repository is listed again.
+            // Start listing the snapshots now, so that this request and the repository check share one RunCommand call. If the check
+            // changes the repository, the snapshots are listed again.
             var listing = snapshots.NewestHeadAsync(cancellation);
             var repository = await snapshots.EnsureAsync(progress, cancellation);
             var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
@@ -41,7 +45,8 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
     {
         if (newest is null) return await FirstAsync(progress, cancellation);
 
-        // If the interval was just shortened, take an overdue snapshot now, because the smoke test checks its age next.
+        // A shortened snapshot interval can make the newest snapshot overdue. Take a new snapshot now, or the smoke test would find it too
+        // old.
         var isDue = clock.Now - newest.Ended > snapshots.Goal.Schedule.Every;
         if (!isDue || !(isLocal || repository.Changed)) return newest;
 

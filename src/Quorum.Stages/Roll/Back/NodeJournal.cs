@@ -73,8 +73,8 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns whether the checkout does not contain the rejected commit. Deploying such a checkout does not count as a revert, because the
-    /// main branch still has the rejected changes.
+    /// Returns true if the checkout's history lacks the commit that was rolled back. Deploying such a checkout does not count as reverting
+    /// that commit, because the main branch still contains its changes.
     /// </summary>
     private bool Lacks(DeployedCommit? rejected)
     {

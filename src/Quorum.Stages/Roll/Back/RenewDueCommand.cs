@@ -40,7 +40,7 @@ internal sealed record RenewDueCommand : Command
         if (https != HttpsChange.WaitsForClients) return outcome;
 
         return outcome
-            .Warn("port 9200 keeps its certificate, because running applications may not trust the new certificate's CA yet")
+            .Warn("the nodes keep their current HTTPS certificate, because running applications may not trust the new certificate's CA yet")
             .Advising($"restart the applications, then run {Advice.To(Name).With("--clients-restarted")}");
     }
 
@@ -54,7 +54,8 @@ internal sealed record RenewDueCommand : Command
     }
 
     /// <summary>
-    /// Applies the team's own HTTPS certificate again, because the team renews it by overwriting the deployed SSM parameter.
+    /// Reads the team's own HTTPS certificate from SSM again and applies it. The team renews that certificate by overwriting its SSM
+    /// parameter, so the parameter may have changed since the last deployment.
     /// </summary>
     private static async Task<HttpsChange> RenewHttpsAsync(CommandRun run, ProvisionedCluster cluster)
     {

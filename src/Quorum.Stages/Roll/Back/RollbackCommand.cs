@@ -11,8 +11,9 @@ using Quorum.Status;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Rolls back the last deployment that changed the nodes, with the safety rules and write proof of any roll. Running it again targets the
-/// same revisions: it neither goes further back nor undoes the rollback. Only a deployment moves forward again.
+/// Rolls back the last deployment that changed the nodes. Like any roll, it follows the safety rules and checks for lost writes. A second
+/// Rollback targets the same task definition revisions: it neither goes further back nor undoes the first. Only a deployment ends the
+/// rollback.
 /// </summary>
 /// <param name="EcsAlone">Continues even if Elasticsearch does not respond. Use it only for a cluster that is down.</param>
 internal sealed record RollbackCommand(bool EcsAlone) : Command
@@ -44,7 +45,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         }
 
         return outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
-            ? "the next Deploy brings the rejected change back: revert it in the repository first"
+            ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
             : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are");
     }
 
@@ -55,7 +56,8 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         var back = await ReadAsync(run, cluster);
         var goal = await back.GoalAsync(register: false, run.Cancellation);
 
-        // A preview polls only once, so it treats shard copies that are not recovering right now as stuck.
+        // A dry run reads the cluster only once and cannot watch for progress. It therefore treats any missing shard copy that is not
+        // recovering right now as stuck.
         var seen = await cluster.ObserveAsync(goal, ClusterUse.Deploy, run.Cancellation);
         seen = seen with { Memory = seen.Memory with { StuckSince = DateTimeOffset.MinValue } };
 

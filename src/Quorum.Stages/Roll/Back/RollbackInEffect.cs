@@ -26,12 +26,15 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     public async Task<List<string>> SlotsLeftAsync(CancellationToken cancellation) =>
         IsUnfinished ? (await RollbackRun.ReadAsync(cluster, cancellation)).SlotsLeft() : [];
 
-    /// <summary>Returns an error if the deployment needs new revisions, which the rollback forbids. Otherwise returns null.</summary>
+    /// <summary>
+    /// Returns an error if the deployment needs new task definition revisions, which are not allowed while a rollback is in effect.
+    /// Otherwise returns null.
+    /// </summary>
     /// <param name="changesSlots">True if the deployment would add or remove slots.</param>
     public StageException? Refusal(bool changesSlots) => next.Refusal ?? (changesSlots
         ? new HeldBackException(
             $"No slot was added or removed, because {Deployed.StandingRollback}.",
-            $"revert or correct what failed, then run {Advice.Again}\nto deploy the rejected change after all: {next.Overruling}")
+            $"revert or correct what failed, then run {Advice.Again}\nto deploy the rolled-back change after all: {next.Overruling}")
         : null);
 
     /// <summary>Finishes an interrupted rollback, and rolls out the current certificates and secure settings.</summary>
@@ -45,10 +48,10 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     }
 
     private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected
-        ? $"{deployed.StandingRollback}. Rejected: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
-            + $"To deploy the rejected changes after all: {next.Overruling}"
-        : $"{deployed.StandingRollback}. Quorum has no record of which setting or file was rejected, so it may not recognize your fix. "
-            + $"To deploy this checkout to the nodes: {next.Overruling}";
+        ? $"{deployed.StandingRollback}. Rolled back, but still in this checkout: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
+            + $"To deploy these changes after all: {next.Overruling}"
+        : $"{deployed.StandingRollback}. Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
+            + $"To deploy this checkout to the nodes anyway: {next.Overruling}";
 
     private async Task<StageRun<RolledCluster>> FinishAsync(CommandRun run, string stage)
     {

@@ -18,7 +18,7 @@ internal sealed class RollbackPlan
 
     public required RollbackPoint Point { get; init; }
 
-    /// <summary>The revisions of <see cref="Point"/> that still exist.</summary>
+    /// <summary>The task definition revisions to roll back to (see <see cref="Point"/>), without those that have been deleted.</summary>
     public required IReadOnlyDictionary<string, Revision> Previous { get; init; }
 
     public required IReadOnlyDictionary<string, Revision> Present { get; init; }
@@ -38,7 +38,9 @@ internal sealed class RollbackPlan
 
     public required bool AllowsDowngrade { get; init; }
 
-    /// <summary>The secure settings that the rejected deployment added. The previous image might not start with them.</summary>
+    /// <summary>
+    /// The secure settings added by the deployment that is being rolled back. The previous image might not start with them.
+    /// </summary>
     public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Point.Secrets)
         .ExceptBy(SecretsOf(Previous).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
@@ -67,7 +69,8 @@ internal sealed class RollbackPlan
         revisions.Values.SelectMany(revision => revision.Secrets).DistinctBy(secret => secret.Key).ToDictionary();
 
     /// <summary>
-    /// Returns the slot's previous revision. For a slot that was added after the rollback point, it is derived from another slot's.
+    /// Returns the slot's previous task definition revision. A slot that did not exist before the deployment has none, so its revision is
+    /// derived from another slot's previous revision.
     /// </summary>
     private Revision? PreviousOf(SlotOutputs slot)
     {
@@ -134,12 +137,12 @@ internal sealed class RollbackPlan
     {
         if (previous.IsKnown && previous == present) return true;
 
-        // A slot that is healthy on the new version stays on it. A slot that failed to start may try its previous version.
+        // If the user allows a downgrade, only slots that failed to start get their previous version. Healthy slots keep the new version.
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
             $"{slot.Name} ran Elasticsearch {previous} before and runs {present} now: an older version cannot use its data path",
             $"deploy a fixed newer version; or, to downgrade only the slots that failed to start, run "
-                + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: Elasticsearch refuses data that is too new");
+                + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: a node whose data is too new will not start");
     }
 }

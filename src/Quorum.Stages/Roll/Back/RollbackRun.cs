@@ -13,7 +13,8 @@ using Quorum.Settings;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Rolls back the last deployment that changed the nodes. It records the rejected changes, so that later deployments do not reapply them.
+/// Rolls back the last deployment that changed the nodes. The rolled-back changes are recorded, so that later deployments do not apply them
+/// again.
 /// </summary>
 internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
 {
@@ -32,8 +33,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     ];
 
     /// <summary>
-    /// The commands that restore the previous values of secure settings. A single deployment follows them all, because some settings work
-    /// only in pairs.
+    /// The commands that restore the previous values of secure settings. The advice deploys only once, after all values are stored, because
+    /// some settings must change together.
     /// </summary>
     public Remedy RestoreSecretsAdvice => plan.ChangedSecrets.Count == 0
         ? Remedy.None
@@ -92,8 +93,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     {
         var goal = await GoalAsync(register: true, run.Cancellation);
 
-        // Record the rollback as unfinished before writing the rejection, which blocks later deployments. If this process then dies, Status
-        // can report the rollback.
+        // Record that a Rollback is in progress before recording the rolled-back changes, which block later deployments. If this process
+        // dies after that, Status can report the unfinished rollback.
         await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
         foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);

@@ -9,7 +9,10 @@ using Quorum.Running;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Builds roll goals from the slots' current revisions, so that no change from the checkout reaches the nodes.</summary>
+/// <summary>
+/// Builds a roll's target state from the task definition revisions that the slots run now, so that no change from the checkout reaches the
+/// nodes.
+/// </summary>
 internal sealed class RunningRevisions(ProvisionedCluster cluster)
 {
     private readonly RevisionStore _revisions = new(cluster);
@@ -26,14 +29,14 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         return rolled;
     }
 
-    /// <summary>Returns a goal that applies the current certificates to every slot that has an ECS service.</summary>
+    /// <summary>Returns the target state for a roll that gives the current certificates to every slot that has an ECS service.</summary>
     public async Task<Goal> RenewedAsync(CancellationToken cancellation)
     {
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var present = await _revisions.PresentAsync(cancellation);
 
-        // Continue an interrupted renewal even if no certificate is due any more. A slot that the renewal left stopped still needs the same
-        // renewal label as the other slots.
+        // Continue an interrupted certificate renewal even if no certificate is due any more. Each task definition has a label that
+        // identifies its renewal, and a slot that was left stopped must get the same label as the other slots.
         var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
         var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
         var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
@@ -46,8 +49,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Limits a goal while a rollback is in effect: slots keep their configuration, and get only the goal's certificates and the current
-    /// secure settings.
+    /// Restricts a roll's target state while a rollback is in effect. The slots keep their configuration, and get only the target's
+    /// certificates and the current secure settings.
     /// </summary>
     public async Task<Goal> KeepRollbackAsync(Goal goal, CancellationToken cancellation)
     {
@@ -77,8 +80,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns the secure settings that the rejected deployment added. Release 1.3.0 did not record them, so after its rollbacks they are
-    /// derived from the revisions in the roll record.
+    /// Returns the secure settings that the rolled-back deployment had added. Quorum 1.3.0 did not record these settings. After a rollback
+    /// by that release, they are derived from the task definition revisions recorded for the last roll.
     /// </summary>
     private Task<IReadOnlyDictionary<string, long>> RejectedSecretsAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The last roll could not be read", "ssm:GetParameter", async () =>

@@ -3,7 +3,10 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
-/// <summary>Saves the rollback point just before a roll writes its record, which happens before the roll changes any slot.</summary>
+/// <summary>
+/// Saves the rollback point: the task definition revisions that Rollback would return to. The point is saved just before a roll first
+/// records its progress, and therefore before any slot changes.
+/// </summary>
 /// <param name="isOfADeployment">True for a deployment. Other rolls do not update the rollback point.</param>
 internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points, bool isOfADeployment) : IRollStore
 {

@@ -30,7 +30,7 @@ internal sealed class RevisionStore(ProvisionedCluster cluster)
         return ours.ToDictionary(each => each.Slot, each => new Revision(each.Found!));
     });
 
-    /// <summary>Returns the goal with these revisions as its targets.</summary>
+    /// <summary>Returns a copy of the roll's target state in which the slots run the specified task definition revisions.</summary>
     /// <param name="register">If false, nothing is registered, and a slot that needs a new revision gets a placeholder.</param>
     public Task<Goal> GoalAsync(Goal goal, IReadOnlyDictionary<string, Revision> targets, bool register, CancellationToken cancellation) =>
         AwsFailures.Explain("The task definitions could not be registered", "ecs:*TaskDefinition, iam:PassRole", async () =>

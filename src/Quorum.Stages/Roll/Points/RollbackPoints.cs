@@ -6,8 +6,8 @@ using Quorum.Rollout;
 namespace Quorum.Roll.Points;
 
 /// <summary>
-/// Stores the revisions that the slots ran before the last change to the nodes. They are kept apart from the roll record, which every roll
-/// overwrites.
+/// Stores the rollback point: the task definition revisions that the slots ran before the last change to the nodes. The point is stored
+/// separately from the last roll's progress, which every roll overwrites.
 /// </summary>
 internal sealed class RollbackPoints(ProvisionedCluster cluster)
 {
@@ -15,7 +15,7 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>Returns the rollback point, or null if no deployment is known to have changed the nodes.</summary>
+    /// <summary>Returns the revisions that Rollback would return to, or null if no deployment is known to have changed the nodes.</summary>
     public async Task<RollbackPoint?> FindAsync(DeploymentHistory history, CancellationToken cancellation)
     {
         if (history.RollbackPoint is { } kept) return kept;
@@ -27,8 +27,8 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Saves a rollback point from the last roll record, which is all that releases before 1.4.0 stored. Call this before another roll
-    /// overwrites the record.
+    /// Derives the revisions to roll back to from the record of the last roll, and saves them. Releases before 1.4.0 stored only that
+    /// record. Call this before another roll overwrites the record.
     /// </summary>
     public async Task KeepLastRollAsync(CancellationToken cancellation)
     {
@@ -40,8 +40,8 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Updates the rollback point. Call this before a deployment stops its first slot. A roll that only renews certificates or instances
-    /// leaves the point unchanged.
+    /// Updates the revisions that Rollback would return to. Call this before a deployment stops its first slot. A roll that only renews
+    /// certificates or replaces instances leaves the saved revisions unchanged.
     /// </summary>
     public async Task MoveAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
     {
@@ -99,7 +99,8 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns the slots whose two revisions differ. Differences caused by a restart, certificates, memory or stack outputs are ignored.
+    /// Returns the slots whose old and new task definition revisions differ. Differences caused by a restart, certificates, memory or stack
+    /// outputs are ignored.
     /// </summary>
     private async Task<List<string>> ChangedAsync(
         IReadOnlyDictionary<string, string> earlier, IReadOnlyDictionary<string, string> later, CancellationToken cancellation)

@@ -3,7 +3,7 @@ using Quorum.Rollout;
 
 namespace Quorum.Roll.Points;
 
-/// <summary>Uses the roll record to find the slots that must be rolled back.</summary>
+/// <summary>Finds the slots that must be rolled back, using the progress that the last roll recorded.</summary>
 internal static class SlotsToRollBack
 {
     /// <summary>
@@ -29,8 +29,8 @@ internal static class SlotsToRollBack
     }
 
     /// <summary>
-    /// Detects a rollback by an earlier Quorum release, which recorded the rejected revision as the previous one. Only a rollback moves a
-    /// slot to a lower revision number.
+    /// Returns true if the slot's revision number is lower than its recorded previous revision. This identifies a rollback by an earlier
+    /// Quorum release, because those releases recorded the revision that they rolled back from as "previous".
     /// </summary>
     private static bool IsOlder(string? revision, PreviousRevision? previous) =>
         previous is { Found: null } && NumberOf(revision) < NumberOf(previous.TaskDefinition);

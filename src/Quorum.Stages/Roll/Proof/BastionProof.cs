@@ -11,9 +11,9 @@ using Quorum.Smoke;
 namespace Quorum.Roll.Proof;
 
 /// <summary>
-/// Runs the write proof's clients on the bastion (<c>proof.py</c>), because each write would take a second or two through RunCommand. This
-/// class collects their log and replays it into the local client objects. It also acts as the clock for those objects, and returns the time
-/// of the log line being replayed.
+/// Runs the test clients that check a roll for lost writes on the bastion (<c>proof.py</c>). From this machine, each write would take a
+/// second or two through RunCommand. This class collects the clients' log and replays it into local client objects. Those objects use this
+/// class as their clock, which returns the time of the log line being replayed.
 /// </summary>
 /// <param name="endpoint">The load balancer; null without one.</param>
 internal sealed class BastionProof(
@@ -25,7 +25,8 @@ internal sealed class BastionProof(
     IClock clock) : IClock
 {
     /// <summary>
-    /// Each start of the clients gets its own range of document numbers, because an earlier log may not list all the numbers used.
+    /// Each time the test clients start, they get a new range of document numbers. They cannot continue from the last logged number,
+    /// because the previous log may be incomplete.
     /// </summary>
     private const int NumbersPerStart = 10_000_000, MostStarts = 200;
 
@@ -44,7 +45,9 @@ internal sealed class BastionProof(
 
     public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
 
-    /// <summary>Stops the clients that an interrupted write proof left running, so that they do not recreate its indices.</summary>
+    /// <summary>
+    /// Stops the test clients that an interrupted roll left running, so that their writes do not recreate the test indices.
+    /// </summary>
     public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
         SendAsync(client, run, "abandon", [], cancellation);
 
@@ -78,7 +81,8 @@ internal sealed class BastionProof(
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
             {
-                // The next collection fetches the missed lines. If this was the last collection, the time without a log counts as a gap.
+                // The next poll fetches the missed log lines. If this was the last poll, the time without a log is reported as time in
+                // which the clients got no response.
                 if (isLast) Now = clock.Now;
             }
         }
@@ -127,7 +131,7 @@ internal sealed class BastionProof(
         int[] NodesFrom(int first) => [.. Enumerable.Range(first, count).Select(node => node % count)];
     }
 
-    // This job sends no request to Elasticsearch, so it can be addressed to any node, even one that is down.
+    // Every bastion job must specify a node. This job sends no request to Elasticsearch, so any node will do, even a node that is down.
     private static Task<Collected> SendAsync(
         ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
     {

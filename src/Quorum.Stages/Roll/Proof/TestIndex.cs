@@ -6,7 +6,7 @@ using Quorum.Rollout;
 namespace Quorum.Roll.Proof;
 
 /// <summary>
-/// Creates an index for the write proof or the write probe: one shard, with a replica in another zone.
+/// Creates an index for the test writes of a roll or a smoke test. The index has one shard, with a replica in another zone.
 /// </summary>
 internal static class TestIndex
 {

@@ -14,7 +14,7 @@ internal enum FixedProblems
     /// <summary>The command starts stopped slots, and forms the cluster if it never had a master.</summary>
     StoppedOrNewSlots,
 
-    /// <summary>The command recovers slots, including slots that their last revision has broken.</summary>
+    /// <summary>The command recovers slots, including slots that fail because of their latest task definition revision.</summary>
     AnySlots,
 
     /// <summary>The command finishes a rotation, and starts stopped slots if the cluster responds.</summary>

@@ -5,7 +5,9 @@ namespace Quorum.Running.Unfinished;
 /// <summary>The conditions used in <see cref="UnfinishedWorkRules"/>. Each compares a new command with an unfinished command.</summary>
 internal static class Overlaps
 {
-    /// <summary>Destroy records this goal before it deletes the cluster's volumes.</summary>
+    /// <summary>
+    /// The value that Destroy records before it deletes the cluster's volumes, so that later runs know that the deletion has begun.
+    /// </summary>
     public const string DeletingTheData = "deleting the data";
 
     private const string LoginAction = "--login-action", LastRound = "--move-last", Indices = "--restore-indices";
@@ -31,8 +33,8 @@ internal static class Overlaps
         Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
 
     /// <summary>
-    /// Returns true if the new round of a move completes the interrupted round. Any later round does, except that a round with
-    /// <c>--move-last</c> is only completed by another such round.
+    /// Returns true if the new round of a move completes the work of an interrupted round. Normally any later round counts. If the
+    /// interrupted round had <c>--move-last</c>, the new round must have that option too.
     /// </summary>
     public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
     {

@@ -3,7 +3,9 @@ using Quorum.Settings;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>Converts a command and its settings back into command-line options, for the record of work in progress.</summary>
+/// <summary>
+/// Converts a command and its settings back into command-line options, which are stored so that the command can be resumed.
+/// </summary>
 internal static class TypedOptions
 {
     /// <summary>The options that are never recorded. A confirmation is valid for only one run, and paths for only one machine.</summary>
@@ -33,8 +35,8 @@ internal static class TypedOptions
     }
 
     /// <summary>
-    /// Returns the settings that determine this run's goal. <c>--skip-rules</c> and <c>--allow</c> are omitted, because whoever resumes the
-    /// run must decide again whether to override a guard.
+    /// Returns the settings that determine this run's target state. <c>--skip-rules</c> and <c>--allow</c> are omitted, because whoever
+    /// resumes the run must decide again whether to override a safety check.
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {

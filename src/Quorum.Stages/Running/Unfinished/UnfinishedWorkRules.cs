@@ -17,12 +17,18 @@ internal static class UnfinishedWorkRules
 
     private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
 
-    /// <summary>This rule leaves drills out, because a drill must not break a cluster that is half changed.</summary>
+    /// <summary>
+    /// Allows rolls, and commands that restart no node, while earlier work is unfinished. Failure drills are not allowed, because they must
+    /// not disrupt a cluster that is half changed.
+    /// </summary>
     private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestarting, .. Rolls]);
 
     private static readonly WorkHandlingRule AllowsDrills = Allows([.. NonRestarting, .. Rolls, "Drill"]);
 
-    /// <summary>The fallback rules, checked after a row's own rules. They also cover unknown commands from a newer release.</summary>
+    /// <summary>
+    /// The fallback rules, used if none of the unfinished command's own rules matches. They also cover unknown commands from a newer
+    /// release.
+    /// </summary>
     private static readonly WorkHandlingRule[] ForAnyWork = [DroppedBy("Destroy"), Allows(Rescues)];
 
     public static IReadOnlyList<WorkKind> Table { get; } =
@@ -72,7 +78,8 @@ internal static class UnfinishedWorkRules
         Login("Shipper"),
         Login("Monitoring"),
 
-        // A deletion of all data must finish first. While the bootstrap flag exists, nodes on new volumes never form a cluster.
+        // If a Destroy was interrupted while deleting all data, it must be finished before the cluster is deployed again. Until then, an
+        // SSM parameter still records that the cluster has formed, so nodes on new, empty volumes would never form a new cluster.
         new(["Destroy"], "resumes", FixedProblems.Everything,
             Refuses("ProvisionInfra", "Destroy").If("all data is being deleted", Overlaps.IsDeletingData),
             FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestarting)),
@@ -92,8 +99,8 @@ internal static class UnfinishedWorkRules
     private static WorkKind? KindOf(WorkRecord work) => Table.FirstOrDefault(kind => kind.Commands.Contains(work.Command));
 
     /// <summary>
-    /// Returns the rules for a login command. After an interrupted change, it is unknown which of the login's two users the clients use, so
-    /// rotating or retiring the login is refused.
+    /// Returns the rules for an interrupted command that changes a login. A login alternates between two Elasticsearch users, and after an
+    /// interruption Quorum cannot know which user the clients use. Rotating or retiring the login is therefore refused.
     /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
         Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),

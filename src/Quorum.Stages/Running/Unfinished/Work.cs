@@ -3,8 +3,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// A command's entry in the record of work in progress. The entry is saved just before the command's first change, so a command that is
-/// refused earlier leaves no entry. Only the holder of the cluster's lock uses this class.
+/// A command's entry in the list of unfinished commands that Quorum keeps in SSM. The entry is saved just before the command's first
+/// change, so a command that is refused earlier leaves no entry. Only the holder of the cluster's lock uses this class.
 /// </summary>
 internal sealed class Work
 {
@@ -52,7 +52,10 @@ internal sealed class Work
     /// <summary>Returns the unfinished entries that this command handles in the specified way.</summary>
     public IReadOnlyList<WorkRecord> HandledAs(WorkHandling how) => [.. _byHandling[how]];
 
-    /// <summary>Records the command's goal. After an interruption, the next run reads the goal from <see cref="Resumed"/>.</summary>
+    /// <summary>
+    /// Saves the state that the command needs in order to resume. After an interruption, the next run reads that state from
+    /// <see cref="Resumed"/>.
+    /// </summary>
     public Task RecordGoalAsync(string goal) => InTurnAsync(async () =>
     {
         if (_own is null) return;
@@ -61,7 +64,7 @@ internal sealed class Work
         if (_change != Change.None) await SaveAsync(WhileAtWork(_change));
     });
 
-    /// <summary>Ensures that this command's entry is saved. The API clients call this method before each change.</summary>
+    /// <summary>Ensures that this command is recorded as unfinished. The API clients call this method before each change.</summary>
     public Task BeforeAsync(Change change) => InTurnAsync(async () =>
     {
         if (change <= _change) return;
@@ -71,13 +74,15 @@ internal sealed class Work
         if (change == Change.Lasts) ReportAbandonedWork();
     });
 
-    /// <summary>Removes this command's entry from the record, and also the earlier entries that it finished or abandoned.</summary>
+    /// <summary>
+    /// Removes this command from the list of unfinished commands, together with the earlier commands that it finished or abandoned.
+    /// </summary>
     public Task FinishAsync() => InTurnAsync(() => SaveAsync(HandledAs(WorkHandling.Leaves)));
 
-    /// <summary>Removes this command's entry from the record after a failure that left nothing to finish.</summary>
+    /// <summary>Removes this command from the list of unfinished commands, after a failure that left nothing to finish.</summary>
     public Task GiveUpAsync() => InTurnAsync(() => SaveAsync(Others(_change)));
 
-    /// <summary>Deletes the record's SSM parameter after the cluster has been destroyed.</summary>
+    /// <summary>Deletes the SSM parameter that lists the unfinished commands, after the cluster has been destroyed.</summary>
     public Task ForgetAsync() => InTurnAsync(async () =>
     {
         if (_store is null) return;
@@ -88,7 +93,10 @@ internal sealed class Work
 
     private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_own!, .. Others(change)];
 
-    /// <summary>Returns the earlier entries that stay recorded. No entry is abandoned until this run makes a lasting change.</summary>
+    /// <summary>
+    /// Returns the unfinished commands of earlier runs that must stay recorded. A command that this run abandons stays recorded until this
+    /// run has actually changed the cluster.
+    /// </summary>
     private List<WorkRecord> Others(Change change)
     {
         var gone = change == Change.Lasts

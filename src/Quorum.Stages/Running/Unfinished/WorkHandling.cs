@@ -1,8 +1,8 @@
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// How a command handles work that an earlier run left unfinished. If the stages of a deployment return different values, the value that is
-/// declared last wins.
+/// How a command handles work that an earlier run left unfinished. If the stages of a deployment return different values, the value that
+/// comes last in this enum applies.
 /// </summary>
 internal enum WorkHandling
 {

@@ -4,8 +4,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// Stores the record of work in progress in one SSM parameter. The parameter is next to the lock in SSM, so each role has the same
-/// permissions on the record as on the lock.
+/// Stores the list of unfinished commands in one SSM parameter. The parameter's path is next to that of the cluster's lock, so each IAM
+/// role has the same permissions on both parameters.
 /// </summary>
 internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
 {
@@ -17,7 +17,10 @@ internal sealed class WorkStore(IAmazonSimpleSystemsManagement ssm, string path)
     public async Task<IReadOnlyList<WorkRecord>?> ReadAsync(CancellationToken cancellation) =>
         await _records.ReadAsync(RecordName.UnderWay, cancellation) is { } text ? WorkText.Read(text) : [];
 
-    /// <summary>Writes the list even if it is empty, because SSM does not allow a deleted parameter's name to be reused at once.</summary>
+    /// <summary>
+    /// Writes the list. An empty list is written too, instead of deleting the parameter, because SSM does not allow a deleted parameter's
+    /// name to be reused at once.
+    /// </summary>
     public Task WriteAsync(IReadOnlyList<WorkRecord> works) =>
         _records.WriteAsync(RecordName.UnderWay, WorkText.Write(works), CancellationToken.None);
 

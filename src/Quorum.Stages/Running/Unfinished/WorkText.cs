@@ -4,15 +4,13 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>Converts the record of work in progress to and from a JSON list, with the newest entry first.</summary>
+/// <summary>Converts the list of unfinished commands to and from JSON, with the newest entry first.</summary>
 internal static class WorkText
 {
     private static readonly JsonSerializerOptions Format =
         new(JsonFormats.Strict) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>
-    /// Returns the text. SSM refuses a value with two opening braces in a row, so the second is escaped.
-    /// </summary>
+    /// <summary>Returns the list as JSON. SSM refuses a value with two opening braces in a row, so the second brace is escaped.</summary>
     public static string Write(IReadOnlyList<WorkRecord> works) =>
         JsonSerializer.Serialize(works, Format).Replace("{{", @"{\u007B", StringComparison.Ordinal);
 
@@ -40,7 +38,7 @@ internal static class WorkText
 
     private static int BytesOf(IReadOnlyList<WorkRecord> works) => System.Text.Encoding.UTF8.GetByteCount(Write(works));
 
-    // The command is printed for a person to copy, so it must be a target's name and nothing more.
+    // The command read from SSM is printed for a person to copy into a shell, so accept only a plain target name.
     private static bool IsValid(WorkRecord? work) =>
         work is { Command.Length: > 0 }
         && work.Command.All(char.IsAsciiLetter)

@@ -3,9 +3,10 @@ using System.Text.RegularExpressions;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Decides which aliases a restored index gets, so that existing aliases stay unchanged. Elasticsearch reveals a snapshot's aliases only by
-/// restoring them. An index whose alias has evidently moved to another index is therefore restored without aliases. Any other index is
-/// restored with its aliases, and then removed from the aliases that were already in use.
+/// Decides which aliases a restored index gets, so that existing aliases stay unchanged. The aliases in a snapshot cannot be read before
+/// the restore, so the decision is based on names. If an alias now points to a successor of the index, such as shop-v2 for shop-v1, the
+/// index is restored without aliases. Any other index is restored with its aliases, and then removed from the aliases that were already in
+/// use.
 /// </summary>
 /// <param name="today">The indices and data streams that each alias currently points to.</param>
 /// <param name="restored">The indices and data streams to restore.</param>
@@ -41,8 +42,9 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         var visible = rule.OfApplications;
         if (visible is [] || !byMoved.Contains("")) yield break;
 
-        yield return $"  aliases are restored, except those that are already in use: {RestoreSelection.Listed(visible)}";
-        yield return "          if the snapshot contains such an alias, requests to it fail briefly; use --restore-prefix to avoid this";
+        yield return $"  aliases are restored, but those already in use keep their current indices: {RestoreSelection.Listed(visible)}";
+        yield return "          a restored index that had such an alias rejoins it briefly, and requests to the alias fail meanwhile";
+        yield return "          to avoid this, use --restore-prefix";
         yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: they drop rejected events";
     }
 
@@ -52,7 +54,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         var stem = Stem(name);
         return [.. _inUse.Where(alias => HasMoved(alias.Key, alias.Value)).Select(alias => alias.Key)];
 
-        // An alias with a number of its own, such as t2 on tenant-2, belongs to that index alone.
+        // An alias that contains a number, such as t2 on tenant-2, is specific to its index. It has not moved there from tenant-1.
         bool HasMoved(string alias, string[] holders)
         {
             var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);

@@ -12,7 +12,9 @@ internal sealed record DrillSubject(string Index, string? Stream, bool IsAppende
 internal sealed class DrillChoice(
     ElasticsearchClient client, IReadOnlyList<IndexSettings> indices, IReadOnlyDictionary<string, string[]> streams)
 {
-    /// <summary>How many candidate indices get an exact document count at a time. The extra candidates serve as fallbacks.</summary>
+    /// <summary>
+    /// How many candidate indices are counted exactly in one batch. The drill uses the best candidate, and the others are fallbacks.
+    /// </summary>
     private const int ShortList = 4;
 
     private readonly Dictionary<string, string> _streamOf = streams
@@ -79,8 +81,9 @@ internal sealed class DrillChoice(
     }
 
     /// <summary>
-    /// Sorts the candidates, best first. Among indices small enough for a checksum, it prefers those that receive no writes, and then the
-    /// largest. Bigger indices can only be compared by document count, so the smallest of them is preferred.
+    /// Sorts the candidates for a restore drill, best first. Indices small enough for a checksum come first: those that receive no writes
+    /// before the others, and larger before smaller. The remaining indices can only be compared by document count, and follow with the
+    /// smallest first.
     /// </summary>
     internal static List<DrillSubject> InOrder(IEnumerable<DrillSubject> subjects) =>
     [
@@ -101,7 +104,7 @@ internal sealed class DrillChoice(
         return now is not null && IsComparable(now) && now["index.uuid"] == before?["index.uuid"];
     }
 
-    // A closed index cannot be read. A snapshot holds only a reference to a mounted index.
+    // Two kinds of index cannot be compared. A closed index cannot be read, and a snapshot contains no data of a mounted index.
     private static bool IsComparable(IndexSettings index) => index is { IsClosed: false, IsMounted: false };
 
     private bool IsUserData(IndexSettings index) => RestoreSelection.IsUserData(StreamOf(index.Name) ?? index.Name);

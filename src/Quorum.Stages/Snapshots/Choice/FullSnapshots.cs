@@ -12,7 +12,10 @@ internal static partial class FullSnapshots
     /// <summary>The maximum number of snapshots whose indices are loaded. A script without a policy may have taken hundreds.</summary>
     private const int MostOpened = 10;
 
-    /// <summary>A full snapshot must contain every index that other snapshots saved within this period before it.</summary>
+    /// <summary>
+    /// How far back to look when deciding whether a snapshot is full. A full snapshot must contain every index that other snapshots saved
+    /// during this period.
+    /// </summary>
     private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
 
     /// <summary>How far back to search. The short period finds a frequent snapshot, and the long period a nightly snapshot.</summary>
@@ -29,8 +32,9 @@ internal static partial class FullSnapshots
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
 
     /// <summary>
-    /// Reads the input for <see cref="Newest"/>: all snapshots back to Quorum's newest full snapshot. For each other policy, only the
-    /// newest snapshot's indices are loaded, because older snapshots lack even more of the current indices.
+    /// Reads the input for <see cref="Newest"/>: all snapshots back to Quorum's newest full snapshot. For a snapshot policy that Quorum
+    /// does not manage, only the newest snapshot's index list is loaded. If that snapshot lacks current indices, the policy's older
+    /// snapshots lack them too.
     /// </summary>
     public static async Task<List<SnapshotInfo>> ReadRecentAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
@@ -82,7 +86,10 @@ internal static partial class FullSnapshots
         return UserNames(witnesses.SelectMany(other => other.Indices)).IsSubsetOf(UserNames(snapshot.Indices));
     }
 
-    /// <summary>Returns the earlier snapshots that show which indices existed when a snapshot was taken outside Quorum.</summary>
+    /// <summary>
+    /// Returns the earlier snapshots to compare with a snapshot that Quorum did not take. They show which indices existed at the time, and
+    /// therefore whether that snapshot is full.
+    /// </summary>
     /// <param name="isUnread">Returns true if a snapshot's indices are not loaded yet, so that it may contain any index.</param>
     public static List<SnapshotContent> Witnesses(
         SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
@@ -92,7 +99,8 @@ internal static partial class FullSnapshots
         var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeFull(other));
         return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
 
-        // Ignore earlier snapshots of the same policy. If only they contain an index, the index was deleted rather than omitted.
+        // Ignore earlier snapshots of the same policy. A policy always selects the same indices, so an index that is missing from its newer
+        // snapshot was deleted rather than omitted.
         bool IsRecentAndOther(SnapshotContent other) =>
             snapshot.Started - other.Started <= Recently
             && !IsScratch(other.Snapshot)

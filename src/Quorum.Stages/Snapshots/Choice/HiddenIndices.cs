@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Handles the hidden rollover indices that a new Kibana creates for its alerts. A full restore replaces these indices with the snapshot's
-/// versions if they are empty. Otherwise they are kept, with their aliases.
+/// Handles the hidden rollover indices that a new Kibana creates for its alerts. If these indices are still empty, a full restore replaces
+/// them with the snapshot's indices. Otherwise the existing indices and their aliases are kept.
 /// </summary>
 internal static partial class HiddenIndices
 {
@@ -33,12 +33,13 @@ internal static partial class HiddenIndices
                 continue;
             }
 
-            // Skip the snapshot's later generations, because one of them would take the name that the next rollover needs.
+            // Skip the snapshot's indices with a higher rollover number, because one of them would take the name that the next rollover
+            // needs.
             var last = series.Max(StringComparer.Ordinal);
             skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
 
-        // The plan skips each hidden index whose name is taken.
+        // List the skipped indices as if they existed, because the plan does not restore a hidden index whose name is taken.
         return site with
         {
             Placeholders = placeholders,

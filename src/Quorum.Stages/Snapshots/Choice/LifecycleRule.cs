@@ -22,7 +22,10 @@ internal enum LifecycleFate
 /// <summary>Reads a policy's phases as Elasticsearch applies them to a restored index.</summary>
 internal static partial class LifecycleRule
 {
-    /// <summary>A deletion within this time counts as immediate, because nobody could inspect the restored index first.</summary>
+    /// <summary>
+    /// If a policy would delete a restored index within this time, the deletion counts as immediate, because nobody could inspect the index
+    /// first.
+    /// </summary>
     public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
 
     /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>

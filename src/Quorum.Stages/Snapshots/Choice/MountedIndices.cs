@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Finds the searchable snapshots in another cluster's snapshot, such as the cold and frozen indices of Elastic Cloud. A snapshot
-/// holds only a reference to their data, so they would stay red.
+/// Finds mounted indices (searchable snapshots) among the indices to restore from another cluster, such as Elastic Cloud's cold and frozen
+/// indices. A snapshot holds only a reference to their data, so they would stay red after a restore.
 /// </summary>
 internal static class MountedIndices
 {
@@ -30,8 +30,8 @@ internal static class MountedIndices
     }
 
     /// <summary>
-    /// Returns true if the index is a searchable snapshot. Users choose these prefixes too, so the index must also have size 0 or belong to
-    /// a data stream, whose regular indices start with ".ds-".
+    /// Returns true if the index is a searchable snapshot. The prefix "partial-" or "restored-" is not enough, because users choose such
+    /// names too. The index must also have size 0, or belong to a data stream (whose regular indices start with ".ds-").
     /// </summary>
     private static bool IsMounted(RestoredIndex index, SnapshotContent snapshot) =>
         Prefixes.Any(prefix => index.Name.StartsWith(prefix, StringComparison.Ordinal))

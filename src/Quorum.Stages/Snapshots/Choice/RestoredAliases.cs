@@ -7,9 +7,9 @@ internal sealed class RestoredAliases(
     ElasticsearchClient client, string repository, RestorePlan plan, Action<string> warn)
 {
     /// <summary>
-    /// The block that keeps writes out of a restored index. An index that was an alias's write index would receive the alias's writes as
-    /// soon as its restore begins. The flood-stage block is used because clients retry its 429 response, and because it overwrites none of
-    /// the team's settings.
+    /// The block that keeps writes out of a restored index. Without it, an index that used to be an alias's write index would receive the
+    /// alias's writes as soon as its restore begins. The flood-stage block is used because clients retry its 429 response, and because it
+    /// overwrites none of the team's settings.
     /// </summary>
     private const string WriteBlock = "index.blocks.read_only_allow_delete";
 
@@ -78,7 +78,7 @@ internal sealed class RestoredAliases(
             return;
         }
 
-        // Clients of these aliases fail until this is done, so Ctrl+C waits for it.
+        // Requests to aliases that were already in use fail until the restored indices are removed from them, so Ctrl+C cannot cancel this.
         await SettleAsync(order.Names, CancellationToken.None);
     }
 

@@ -52,7 +52,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
             var candidates = RestoreSelection.Candidates(counted, request, oldest);
             var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, counted)) : null;
 
-            // An earlier snapshot that is not loaded yet may show that the chosen snapshot lacks an index.
+            // To know whether the chosen snapshot is full, load the earlier snapshots too: they may contain an index that it lacks.
             var witnesses = full is null || FullSnapshots.IsOwn(full) ? [] : FullSnapshots.Witnesses(full, counted, IsUnread);
             var next = witnesses.Where(IsUnread).Take(MostAtOnce).ToList();
             if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsUnread(each))], counted, request))

@@ -14,7 +14,8 @@ internal sealed record RestorePart(SnapshotContent Snapshot, RestoreRequest Requ
 internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] Unsaved, string[] Lines)
 {
     /// <summary>
-    /// Chooses the snapshots for a request. If nothing can be restored, it returns the closest match, whose plan explains the problem.
+    /// Chooses the snapshots for a request. If no snapshot can satisfy the request, returns the closest match, so that planning its restore
+    /// reports what is wrong.
     /// </summary>
     /// <param name="oldest">Version of the cluster's oldest node.</param>
     /// <exception cref="StageException">No complete snapshot matches the request.</exception>
@@ -151,7 +152,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
         var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));
         yield return $"  note    newer snapshots cover only a part of the cluster, but have more recent data for {listed}";
-        yield return "          --restore-indices takes each index from the newest snapshot that holds it";
+        yield return "          to get that data, use --restore-indices, which takes each index from the newest snapshot that holds it";
     }
 
     private static RestoreRequest RequestFor(string name) => new(Snapshot: null, [name], [], Prefix: "", From: null);

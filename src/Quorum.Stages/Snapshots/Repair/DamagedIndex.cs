@@ -6,13 +6,18 @@ namespace Quorum.Snapshots.Repair;
 /// <param name="Missing">The numbers of the shards that have no primary.</param>
 internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, SnapshotContent Snapshot)
 {
-    /// <summary>The shards that an earlier Quorum release allocated as empty primaries and did not finish refilling.</summary>
+    /// <summary>
+    /// The shards that an earlier Quorum release allocated as empty primaries, without finishing the copy of their documents from the
+    /// snapshot.
+    /// </summary>
     public int[] Emptied { get; init; } = [];
 
     /// <summary>The nodes with an outdated copy of a missing shard. The user has chosen to use the snapshot instead.</summary>
     public string[] OutdatedOn { get; init; } = [];
 
-    /// <summary>The data stream that can send its writes to another index during the repair. If null, writes are rejected.</summary>
+    /// <summary>
+    /// The index's data stream, if a rollover can redirect its writes during the repair. If null, writes are rejected during the repair.
+    /// </summary>
     public string? Stream { get; init; }
 
     /// <summary>The estimated duration of the repair, or null until the repair is planned.</summary>

@@ -6,8 +6,9 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Repairs one index without deleting it. The repair blocks writes, builds and verifies a copy, and restores the copy over the closed
-/// index, which keeps its aliases. Every step before that restore can be reverted.
+/// Repairs an index that has lost shards, without deleting the index or its aliases. The repair blocks writes, and builds and verifies a
+/// complete temporary copy. It then closes the index and restores a snapshot of the copy over it. Every step before that restore can be
+/// reverted.
 /// </summary>
 internal sealed class IndexRepair(RepairSite site, RepairStore store, string name, Action<string> warn)
 {
@@ -18,7 +19,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     private OpenRepair Open => store.Record.Of(name)!;
 
     /// <summary>
-    /// Builds and verifies the replacement. After an interruption this step starts over, because the index's data is still unchanged.
+    /// Builds and verifies the temporary copy that will replace the damaged index. This step does not change the index's data, so it can
+    /// simply start over after an interruption.
     /// </summary>
     /// <exception cref="StageException">The index must not be replaced.</exception>
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
@@ -49,14 +51,19 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         await store.SaveAsync(repair with { Replacement = replacement }, cancellation);
     }
 
-    /// <summary>Restores the verified copy over the index. After this step, the original lost shards can never be recovered.</summary>
+    /// <summary>
+    /// Restores a snapshot of the temporary copy over the damaged index. After this step, the lost shards can no longer be recovered from
+    /// their original volumes.
+    /// </summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
         var replacement = Open.Replacement!;
         var today = await Client.DefinitionOfAsync(name, cancellation);
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
-        if (!hasCopy) warn($"the copy {replacement.Copy} is gone, so {name} may get old settings from snapshot {replacement.Snapshot}");
+        if (!hasCopy)
+            warn($"the repair's temporary copy {replacement.Copy} is gone, "
+                + $"so {name} may get old settings from snapshot {replacement.Snapshot}");
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
@@ -79,10 +86,10 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         var today = await Client.DefinitionOfAsync(name, cancellation);
         if (Open.IsProved) return;
 
-        // Somebody has lifted the write block, so the index may legitimately differ from the copy.
+        // Somebody has lifted the write block, so new writes may have made the index differ from the repair's temporary copy.
         if (!today.RefusesWrites)
         {
-            warn($"{name} was not compared with its copy, because its write block was lifted meanwhile");
+            warn($"{name} was not compared with the repair's temporary copy, because its write block was lifted meanwhile");
             await store.SaveAsync(Open with { IsProved = true }, cancellation);
             return;
         }
@@ -90,7 +97,10 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         if (today.IsClosed || !await StartsAsync(cancellation)) await ReplaceAsync(cancellation);
     }
 
-    /// <summary>Compares the index with the verified copy. If they match, allows writes again and deletes the copy.</summary>
+    /// <summary>
+    /// Compares the repaired index with the temporary copy that it was restored from. If they match, allows writes again and deletes the
+    /// copy.
+    /// </summary>
     /// <returns>A summary of what the index now contains.</returns>
     public async Task<string> FinishAsync(CancellationToken cancellation)
     {
@@ -108,7 +118,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     }
 
     /// <summary>Returns the index to its original open or closed state and write block, and deletes the temporary copies.</summary>
-    /// <param name="keepsRefill">True to keep an earlier release's unfinished refill in the record, for a later run.</param>
+    /// <param name="keepsRefill">True if a repair that an earlier Quorum release began must stay recorded, so that a later run can finish
+    /// it.</param>
     public async Task CleanUpAsync(bool keepsRefill, CancellationToken cancellation)
     {
         var repair = Open;
@@ -125,7 +136,9 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         await store.RemoveAsync(name, cancellation);
     }
 
-    /// <summary>Returns the index to its original open or closed state and write block, even after Ctrl+C. Keeps the record.</summary>
+    /// <summary>
+    /// Returns the index to its original open or closed state and write block, even after Ctrl+C. The repair stays recorded as unfinished.
+    /// </summary>
     public async Task ReleaseAsync()
     {
         var before = store.Record.Of(name)?.Before;
@@ -199,7 +212,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
 
         var ofCopy = await site.PrimariesAsync(copy, cancellation);
         if (ofCopy.Count(primary => primary.Serves) < all.Length)
-            warn($"{name} was not compared with its copy, because {copy} is gone or has lost shards");
+            warn($"{name} was not compared with the repair's temporary copy, because {copy} is gone or has lost shards");
         else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
             throw Different(copy);
 
@@ -219,7 +232,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
             .With("--curl-as", "elastic")
             .With("--confirm", site.ClusterName);
         return new(
-            $"Index {name} differs from its verified copy {copy}. The copy is kept, and writes to the index are still refused.",
+            $"Index {name} differs from the temporary copy {copy}, which the repair built and then restored over the index. "
+                + "The copy is kept, and writes to the index are still refused.",
             $"close the index to have it restored again: {close}, then {Advice.Again}");
     }
 

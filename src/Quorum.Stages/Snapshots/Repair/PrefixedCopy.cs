@@ -1,8 +1,9 @@
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// The prefix to recommend for restoring a copy of an index that cannot be repaired. The user may already have restored that copy, or an
-/// older copy may have the default name. Recommending a name that is taken would fail with the same advice again.
+/// The name prefix to recommend when an index cannot be repaired and must be restored under another name. The default name may be taken,
+/// either because the user has already followed this advice or by an older copy. A restore to a name that is taken would fail and print the
+/// same advice again.
 /// </summary>
 /// <param name="IsRestored">True if the snapshot is already restored under this prefix. False if the name is free.</param>
 internal sealed record PrefixedCopy(string Prefix, bool IsRestored)

@@ -4,7 +4,8 @@ namespace Quorum.Snapshots.Repair;
 
 /// <summary>
 /// Refreshes an index that lacks shards. Elasticsearch refreshes the available shards at once, but waits a minute for the missing shards
-/// before it responds. Writes are blocked during that time, so this class polls the refresh counters instead.
+/// before it responds. That wait would prolong the repair's write block, so this class polls the refresh counters instead of waiting for
+/// the response.
 /// </summary>
 internal sealed class RedRefresh(RepairSite site, string index)
 {

@@ -20,7 +20,9 @@ internal sealed class RepairAlternatives(RepairSite site)
         "First check whether the lost data is on a detached volume, and if so, attach the volume again. "
         + "If the volume returns after the repair, Elasticsearch deletes the newer shard copy on it.";
 
-    /// <summary>Without the filter, versions before 9 print the whole cluster state. The quotes are for the shell.</summary>
+    /// <summary>
+    /// The reroute API's path, quoted for the shell. Without filter_path, Elasticsearch before 9 returns the entire cluster state.
+    /// </summary>
     private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
 
     /// <param name="snapshot">Null when no snapshot has the index.</param>
@@ -86,7 +88,10 @@ internal sealed class RepairAlternatives(RepairSite site)
         return new(index, new($"{index} has the setting {setting}, so it cannot be repaired", nextStep));
     }
 
-    /// <summary>Returns the advice for a failed rollover. If the user blocks the write index, the repair skips the rollover.</summary>
+    /// <summary>
+    /// Returns the advice for a data stream that could not be rolled over before a repair. The advice is to block the write index by hand,
+    /// because the repair then skips the rollover.
+    /// </summary>
     public Remedy WithoutRollover(string index, string stream)
     {
         var block = Write("PUT", $"/{index}/_settings", new() { ["index.blocks.write"] = true });
@@ -109,8 +114,8 @@ internal sealed class RepairAlternatives(RepairSite site)
         var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
         if (beside.IsRestored) return $"{copy} has the snapshot's documents already, so start {index} empty{deleted}: {giveUp}";
 
-        Remedy both = $"restore the index under another name, and start {index} empty{deleted}";
-        return $"{both}; the lost shards' documents are then only in {copy}: {restore}, then {giveUp}";
+        Remedy both = $"restore the index as {copy}, and start {index} empty{deleted}";
+        return $"{both}. The lost shards' documents are then only in {copy}. To do both, run {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>

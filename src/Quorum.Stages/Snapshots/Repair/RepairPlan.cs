@@ -26,7 +26,7 @@ internal sealed class RepairPlan
 
     public IEnumerable<string> Lines()
     {
-        foreach (var repair in Replaced) yield return $"Finish {repair}: compare it with its verified copy, and allow writes";
+        foreach (var repair in Replaced) yield return $"Finish {repair}: compare it with the repair's temporary copy, and allow writes";
         foreach (var repair in Abandoned) yield return $"Cancel the unfinished restore of {repair.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var name in Intact) yield return $"Skip {name}: it exists, and has lost no shard";
@@ -52,7 +52,7 @@ internal sealed class RepairPlan
         if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier, unfinished repair began";
         if (index.Stream is not null)
         {
-            yield return $"  rolls   over data stream {index.Stream} first if this is its write index, so that shippers can keep writing";
+            yield return $"  starts  with a rollover of data stream {index.Stream} if this is its write index, so shippers keep writing";
             yield return "  refuses reads while the index is replaced";
             yield break;
         }

@@ -40,7 +40,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
     {
         if (!site.Seen.Indices.ContainsKey(open.Index)) return false;
 
-        // A shard that was lost after clients could write again is a new loss, and needs the newest snapshot.
+        // If a shard was lost after the earlier repair had allowed writes again, start a new repair from the newest snapshot.
         var today = await site.Client.DefinitionOfAsync(open.Index, cancellation);
         var isLostAnew = site.Seen.Lost.ContainsKey(open.Index) && (open.IsProved || !today.RefusesWrites);
         if (isLostAnew)
@@ -65,7 +65,8 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
         var hope = lost.WhyStillRecoverable();
         if (hope is not null) return new(name, hope);
 
-        // Reuse the snapshot of an unfinished refill, because newer snapshots contain only the partly refilled shard.
+        // If an earlier repair emptied a shard and did not finish copying its documents back, reuse that repair's snapshot. Newer snapshots
+        // contain only the incomplete shard.
         var wanted = emptied.Length > 0 ? named ?? open!.Snapshot : named;
         var snapshot = await NewestAsync(settings, wanted, cancellation);
         var isChosenOverCopy = named is not null && snapshot is not null;

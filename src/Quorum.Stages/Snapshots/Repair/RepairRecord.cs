@@ -40,7 +40,10 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
     /// <inheritdoc cref="DamagedIndex.Emptied"/>
     public int[] Emptied { get; init; } = [];
 
-    /// <summary>The index's original state. Null until this release of Quorum starts to change the index.</summary>
+    /// <summary>
+    /// The index's state before the repair. Null until the repair starts to change the index, or if an earlier Quorum release recorded the
+    /// repair.
+    /// </summary>
     public IndexBefore? Before { get; init; }
 
     /// <summary>The replacement for the index, or null until the replacement is verified.</summary>
@@ -59,7 +62,7 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
 /// <summary>The state of an index before its repair began.</summary>
 internal sealed record IndexBefore(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
 
-/// <summary>The snapshot index that is restored over a damaged index.</summary>
+/// <summary>Identifies the index in a snapshot that is restored over a damaged index.</summary>
 /// <param name="Name">The index's name in <paramref name="Snapshot"/>.</param>
-/// <param name="Copy">The verified index in the cluster that has the same content.</param>
+/// <param name="Copy">The repair's temporary index in the cluster, which has the same content.</param>
 internal sealed record Replacement(string Snapshot, string Name, string Copy);

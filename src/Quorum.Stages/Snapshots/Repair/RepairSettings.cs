@@ -19,8 +19,8 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
     ];
 
     /// <summary>
-    /// The settings that are never taken from a snapshot. A temporary copy must accept documents unchanged, and no lifecycle policy may
-    /// delete it.
+    /// The settings that are never restored from a snapshot, because they could make a temporary copy reject or alter documents, or let a
+    /// lifecycle policy delete the copy.
     /// </summary>
     private static readonly string[] NeverRestored =
     [

@@ -34,7 +34,8 @@ internal sealed record RepairSite(
         }
         catch (StageException stuck)
         {
-            // Replace the default advice to delete the partly restored index, because that would lose the index's aliases.
+            // The default advice is to delete the partly restored index. Give different advice here, because a deletion would lose the
+            // index's aliases.
             throw new StageException(stuck.Message, $"delete nothing; fix the cause, then {Advice.Again}", stuck);
         }
     }

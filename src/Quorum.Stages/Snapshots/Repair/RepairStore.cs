@@ -6,8 +6,8 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Stores the <see cref="RepairRecord"/> in SSM. Earlier releases recorded unfinished refills in the <see cref="RestoreRecord"/>, and these
-/// are read as unfinished repairs too.
+/// Stores the unfinished repairs (<see cref="RepairRecord"/>) in SSM. It also reads the unfinished repairs that earlier Quorum releases
+/// stored in the <see cref="RestoreRecord"/>.
 /// </summary>
 internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string parameterPath, string clusterUuid)
 {
@@ -28,7 +28,8 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         _hasRefills = true;
         foreach (var (index, shards) in restore.Refilling)
         {
-            // Earlier releases deleted the temporary copy before they cleared the record. A missing copy means the refill is done.
+            // Earlier releases deleted the temporary copy before they recorded a repair as finished. If the copy is gone, the repair is
+            // done.
             var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
             if (isUnfinished && Record.Of(index) is null)
                 Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
@@ -37,7 +38,8 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         return Record;
     }
 
-    /// <returns>True if refills were copied from the restore record, which then no longer needs them.</returns>
+    /// <returns>True if an earlier release's repairs were copied from the SSM parameter for restores, and can now be removed from
+    /// there.</returns>
     public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
     {
         if (_hasRefills) await WriteAsync(Record, cancellation);

@@ -28,7 +28,7 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
         // The index is restored twice: first as a temporary copy, and then in place.
         if (index.IsAllLost) return new(2 * restore, restore, restore, ConnectionRate: 0);
 
-        // If some shards survived, there are two more steps: restoring those shards, and taking a snapshot of the refilled copy.
+        // If some shards survived, there are two more steps: restoring those shards, and taking a snapshot of the completed copy.
         var connection = site.ByTunnel ? TunnelRate : DirectRate;
         var blocked = (3 * restore) + TimeSpan.FromSeconds(Trips * shard * index.Lost.Length / connection);
         return new(restore + blocked, blocked, restore, connection);

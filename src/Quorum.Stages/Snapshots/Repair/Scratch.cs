@@ -17,13 +17,15 @@ internal sealed class Scratch(RepairSite site, string index)
     /// <summary>The name of the copy that is restored from the snapshot.</summary>
     public string SavedCopy => SavedCopyOf(index);
 
-    /// <summary>The name of the copy that combines the surviving shards with the refilled shards.</summary>
+    /// <summary>
+    /// The name of the temporary index that combines the surviving shards with the lost shards' documents from the snapshot.
+    /// </summary>
     public string CompleteCopy => $"{Prefix}{Mark}-whole";
 
     /// <summary>The name of the snapshot of the surviving shards.</summary>
     public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
 
-    /// <summary>The name of the snapshot of the verified copy that replaces the index.</summary>
+    /// <summary>The name of the snapshot of the completed temporary index. This snapshot is restored over the damaged index.</summary>
     public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
 
     private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
@@ -47,7 +49,7 @@ internal sealed class Scratch(RepairSite site, string index)
         }
         catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
         {
-            // The watch below finds out whether the snapshot has started.
+            // The request got no response. The polling that follows finds out whether the snapshot has started.
         }
 
         var taken =

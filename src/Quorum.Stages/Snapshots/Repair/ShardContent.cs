@@ -79,7 +79,10 @@ internal sealed class ShardContent(RepairSite site)
         }
     }
 
-    /// <summary>Compares two entire indices on the bastion. Without a tunnel, a repair only ever replaces all shards.</summary>
+    /// <summary>
+    /// Compares two entire indices on the bastion, for use without a tunnel. Single shards never need comparing here, because a repair
+    /// without a tunnel always replaces all shards.
+    /// </summary>
     private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
     {
         var digest = await IndexDigest.ReadUpToAsync(site.Client, index, IndexDigest.MostDocuments, cancellation);

@@ -17,7 +17,7 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
     /// <returns>The index's data stream if its writes can go to another backing index, and otherwise null.</returns>
     public static async Task<string?> FindAsync(ElasticsearchClient client, IndexSettings index, CancellationToken cancellation)
     {
-        // A time series sends each document to the index of its timestamp, also after a rollover.
+        // A rollover does not redirect the writes of a time series data stream, which routes each document by its timestamp.
         var isTimeSeries = string.Equals(index["index.mode"], "time_series", StringComparison.OrdinalIgnoreCase);
         if (isTimeSeries || !index.IsOn("index.hidden")) return null;
 

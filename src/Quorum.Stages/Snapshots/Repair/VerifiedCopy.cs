@@ -77,7 +77,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         var complete = _scratch.CompleteCopy;
         var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
 
-        // Clients may have written to a shard since an earlier release emptied it. Keep those documents, which may be newer.
+        // An unfinished repair by an earlier Quorum release may have started a shard empty. Keep the documents that clients have written to
+        // that shard since, because they may be newer than the snapshot's.
         var present = new HashSet<string>();
         var expected = await SumAsync(complete, "reading", NotePresent);
         expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));

@@ -65,8 +65,8 @@ internal sealed class IndexRestore(
     }
 
     /// <summary>
-    /// Deletes each index whose allocation filters match no node, and restores it again without them. A snapshot's settings only become
-    /// visible once the restore has begun. By then the restore has failed, and changing the settings does not restart it.
+    /// Deletes each restored index whose allocation filters match no node, and restores it again without those filters. The filters cannot
+    /// be read before the first restore. Removing them afterwards is not enough, because Elasticsearch does not retry the failed restore.
     /// </summary>
     private async Task RestartUnplaceableAsync(
         RestorePlan plan, Dictionary<string, IndexSettings> settings, CancellationToken cancellation)
