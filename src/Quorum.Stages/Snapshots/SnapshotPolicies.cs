@@ -85,8 +85,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     }
 
     /// <summary>
-    /// Stops a policy that is no longer needed, and deletes it once its snapshots have expired. Elasticsearch never deletes the snapshots
-    /// of a deleted policy.
+    /// Stops an obsolete policy from taking snapshots, and deletes the policy once its snapshots have expired. If the policy were deleted
+    /// sooner, Elasticsearch would keep its snapshots forever.
     /// </summary>
     private async Task<bool> RetireAsync(string kind, IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {

@@ -10,7 +10,10 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
     private static readonly TimeSpan StallLimit = TimeSpan.FromHours(2), ListedWithin = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan ShortestPoll = TimeSpan.FromMilliseconds(250), LongestPoll = TimeSpan.FromSeconds(10);
 
-    /// <summary>The delay before byte progress is queried. The query goes to every data node, and most snapshots finish sooner.</summary>
+    /// <summary>
+    /// How long to wait before querying how many bytes a snapshot has copied. The query involves every data node, and the delay avoids it
+    /// for most snapshots.
+    /// </summary>
     private static readonly TimeSpan CountAfter = TimeSpan.FromSeconds(10);
 
     /// <exception cref="StageException">The snapshot has made no progress for a long time.</exception>
@@ -21,7 +24,8 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
         var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
         await foreach (var waited in wait.PollsAsync(cancellation))
         {
-            // Most snapshots finish by the second poll. For a longer snapshot, skip the index list until it has finished.
+            // Most snapshots finish by the second poll. If this one takes longer, stop requesting its list of indices until it has
+            // finished.
             var isLong = waited >= CountAfter;
             if (isLong) seen = await client.SnapshotHeadsAsync(repository, name, cancellation).FirstOrDefaultAsync(cancellation);
             if (!isLong || seen is { IsRunning: false })

@@ -41,8 +41,8 @@ internal sealed class SourceFinder(CommandRun run, string option)
     }
 
     /// <summary>
-    /// Returns the only backup folder for a cluster name. Each cluster ever created with that name has its own folder. If there are
-    /// several, the method throws, because the user must choose.
+    /// Returns the backup folder for a cluster name. If several clusters have had that name, each has its own folder, and the method throws
+    /// so that the user chooses one.
     /// </summary>
     private async Task<string> OnlyFolderAsync(BackupBucket bucket, string cluster)
     {

@@ -6,8 +6,11 @@ using Quorum.Stack.Finding;
 
 namespace Quorum.Stack;
 
-/// <summary>Decides which pending creates of an interrupted Pulumi update to import into the stack. Changes nothing.</summary>
-/// <param name="allows">Checks for <c>--allow forget-NAME</c>, with which the user discards an unclear pending create.</param>
+/// <summary>
+/// Decides which resources to import into the stack, among those that an interrupted Pulumi update was creating. Changes nothing.
+/// </summary>
+/// <param name="allows">Checks for <c>--allow forget-NAME</c>, which makes Quorum ignore a resource that may or may not have been
+/// created.</param>
 internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<string, bool> allows)
 {
     /// <returns>The resources to import, with their ids. The other pending resources were never created.</returns>
@@ -23,7 +26,8 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
             var known = state.Graph.ByUrn(resource.Urn);
             var strays = found.Ids.Except(state.Graph.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
 
-            // Names are unique in AWS. If the stack now has the named resource, no duplicate can exist.
+            // AWS allows only one resource with this name. If the stack already has it, the interrupted update cannot have left a
+            // duplicate.
             if (known is not null && found.IsAName) continue;
 
             if (DoubtAbout(found, strays, known) is { } doubt) doubts.Add((resource, doubt));
@@ -37,7 +41,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         [] => found.Ids.Count == 0 ? found.Doubt : null,
         _ when known is not null => $"the stack has {known.Id}, and the account also has {Words.List(strays)}",
         [var only] => found.Doubt is null ? null : $"the account has {only}, but {found.Doubt}",
-        _ => $"it may be any of {Words.List(strays)}",
+        _ => $"the created resource may be any of {Words.List(strays)}",
     };
 
     private static string Consent(GraphResource resource) => $"forget-{resource.Name}";

@@ -76,15 +76,16 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Removes the stack lock of a crashed run, and resolves that run's pending creates and deletes. No other resource is refreshed, so the
-    /// guards still detect changes that were made outside Quorum.
+    /// Removes the stack lock of a crashed run, and resolves that run's pending creates and deletes. Other resources are not refreshed,
+    /// because saving their live values would hide changes made outside Quorum from the checks before an update.
     /// </summary>
     public async Task RepairAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);
         if (!State.Exists || (!IsUnsettled && record.Runs.Count == 0)) return;
 
-        // Refresh first, because a refresh needs the stack lock. This rules out pending operations of an update that is still running.
+        // Refresh first. A refresh needs the stack lock, so its success shows that the pending operations do not belong to an update that
+        // is still running.
         var settling = new SavedRefresh(this, cancellation);
         var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
@@ -93,8 +94,8 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Saves a note that makes the next repair look up these creates and refresh these URNs. The stack's pending operations are moved into
-    /// the note.
+    /// Saves a note in the stack for its next repair. The note lists resources that may have been created and must be looked up in AWS, and
+    /// URNs that must be refreshed. Pulumi's pending operations are moved into the note.
     /// </summary>
     public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
     {
@@ -122,8 +123,8 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Refreshes the state from AWS. This also saves tags that others have added, which <see cref="SavedRefresh"/> removes from the state
-    /// again.
+    /// Refreshes the Pulumi state from AWS. As a side effect, tags that were added outside Quorum are saved in the state.
+    /// <see cref="SavedRefresh"/> removes those tags from the state again.
     /// </summary>
     /// <param name="urns">Null for all resources.</param>
     public async Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
@@ -171,7 +172,8 @@ internal sealed class ClusterStack : IDisposable
         }
         catch (Exception)
         {
-            // Keep the run on record, because Pulumi may have crashed and left its lock. An error here must not hide the original one.
+            // Keep this run listed in SSM, so that a later run can identify a lock that a crashed Pulumi left behind. A failure to write to
+            // SSM must not hide the original error.
             var noting = NoteAsync([.. earlier.TakeLast(MostRuns - 1), own.EndedAt(_access.Clock.Now)]);
             await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
@@ -185,7 +187,7 @@ internal sealed class ClusterStack : IDisposable
         else await NoteAsync([]);
     }
 
-    /// <summary>Records the location of the Pulumi state in SSM, for a cluster that an earlier release deployed without it.</summary>
+    /// <summary>Records the location of the Pulumi state in SSM, if the release that deployed the cluster did not record it.</summary>
     public async Task NoteHomeAsync(CancellationToken cancellation)
     {
         var record = await RecordAsync(cancellation);

@@ -6,9 +6,9 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Runs a refresh whose result is saved without passing the guards. Everything in the state counts as owned by the stack, so this class
-/// then removes the resources and tags that belong to others. Until that is done, the state keeps a <see cref="RepairNote"/>, from which
-/// the next run can resume.
+/// Refreshes and saves the Pulumi state without Quorum's usual drift checks. It then removes other owners' resources and tags from the
+/// state, because Pulumi would treat them as its own. If the run is interrupted before that cleanup, a <see cref="RepairNote"/> in the
+/// state lets the next run finish it.
 /// </summary>
 /// <remarks>The constructor records which tag keys the stack itself has set.</remarks>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
@@ -17,7 +17,9 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
 
     private ResourceGraph Graph => stack.State.Graph;
 
-    /// <summary>Refreshes only the adopted resources and the resources listed in the repair note. Drops all pending creates.</summary>
+    /// <summary>
+    /// Refreshes only the imported resources and those that an unfinished repair has marked. Clears Pulumi's pending creates.
+    /// </summary>
     /// <param name="adopted">The resources to import first, each with its id.</param>
     /// <returns>The imported resources that belong to somebody else.</returns>
     public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)

@@ -49,7 +49,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         throw new StageException(
             "No volume was created. A slot's volume is missing from the stack, "
-                + $"and the volumes tagged for that slot cannot be adopted:{string.Concat(lines)}",
+                + $"and the volumes tagged for that slot cannot be adopted into the stack:{string.Concat(lines)}",
             $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
     }
 
@@ -57,11 +57,12 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
     {
         if (misfit.Volumes is not [var volume])
         {
-            yield return $"remove the tag from each volume that {misfit.Slot} must not use: {DuplicateVolumes.Untag("VOLUME", settings)}";
+            yield return $"remove the slot tag from each volume that {misfit.Slot} must not use: "
+                + $"{DuplicateVolumes.Untag("VOLUME", settings)}";
             yield break;
         }
 
-        // A node may have written to an attached volume since it was restored.
+        // If the volume is attached, advise a new EBS snapshot, because a node may have written data that the original snapshot lacks.
         var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
         if (snapshot is null)
             yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "
@@ -95,7 +96,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         }
 
         throw new StageException(
-            "No volume was adopted. Quorum cannot confirm that the other nodes have a master and every primary shard, "
+            "No restored volume was added to the stack. Quorum cannot confirm that the other nodes have a master and every primary shard, "
                 + $"so data written after this EBS snapshot may be lost:{lines}",
             $"if the other slots can be recovered, recover them first: {Advice.Status}\n"
                 + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");

@@ -40,7 +40,8 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
 internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Func<StackClients>? Clients)
 {
     /// <summary>
-    /// True if a read-only stack reuses the run's last export. The engine is then not started until the stack is configured.
+    /// True if a stack that is opened read-only reuses the state that this run has already exported. Pulumi is then not started until the
+    /// caller sets the stack's configuration.
     /// </summary>
     public bool SharesExport { get; init; }
 

@@ -29,7 +29,7 @@ internal static class StackExtensions
         {
             if (context.Settings.Cloud == CloudKind.Local && context.Aws.Role is null) return context.Settings;
 
-            // The nightly role cannot refresh: it may read the state, but not the resources.
+            // The nightly workflow's IAM role cannot refresh the stack: it may read the Pulumi state, but not the AWS resources.
             var options = context.Settings.Provision with
             {
                 AsDeployRole = await context.HasRoleAsync("deploy", cancellation),

@@ -25,8 +25,8 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
         var (home, _) = await StackRecord.ReadAsync(clients.Ssm, settings, cancellation);
         _place.RequireSameHome(home);
 
-        // An Auto Scaling group proves ownership, because only one stack can have created that name. An ECS cluster does not, because
-        // CreateCluster also succeeds for a cluster that already exists.
+        // If the stack has one of the cluster's Auto Scaling groups, it owns the cluster, because AWS rejects a second group of the same
+        // name. Having the ECS cluster proves nothing, because CreateCluster also succeeds if the cluster already exists.
         var hasTheCluster = state.Owner is { HasEcsCluster: true };
         if (state.Graph.OfType(AwsTypes.Group).Any() || (hasTheCluster && home == _place.Home)) return;
 
@@ -50,7 +50,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
             var services = (await ecs.ServicesAsync(cancellation)).Count(service => service.Status != "INACTIVE");
             if (services > 0) return Words.Count(services, "service");
 
-            // An instance can stay registered after a Destroy has deleted its group.
+            // An instance can stay registered with ECS after Destroy has deleted its Auto Scaling group.
             var instances = hasTheCluster ? 0 : (await ecs.InstancesAsync(cancellation)).Count;
             return instances > 0 ? Words.Count(instances, "instance") : null;
         }

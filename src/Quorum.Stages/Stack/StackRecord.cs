@@ -11,7 +11,8 @@ using Quorum.Settings;
 namespace Quorum.Stack;
 
 /// <summary>
-/// The cluster's record of its stack. It is stored in an SSM parameter next to the cluster lock, so every role may read it.
+/// Records where a cluster's Pulumi state is, and which Pulumi commands are unfinished. The SSM parameter is stored next to the cluster
+/// lock, where all of the cluster's IAM roles may read it.
 /// </summary>
 /// <param name="Home">The location of the state. Null if the cluster has no stack, or if only an earlier release has used the
 /// stack.</param>
@@ -26,16 +27,17 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
         IAmazonSimpleSystemsManagement ssm, QuorumSettings settings, CancellationToken cancellation)
     {
         var stored = await AwsFailures.Explain(
-            "The record of the stack could not be read",
+            "The SSM parameter that tracks the Pulumi stack could not be read",
             "ssm:GetParameter",
             () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
 
-        // Without a record, StackGuard relies only on the account's resources, and no stack lock is attributed to Quorum.
+        // If the parameter is missing or invalid, StackGuard checks only the account's resources, and Quorum does not recognize any stack
+        // lock as its own.
         return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 
     public Task WriteAsync(IAmazonSimpleSystemsManagement ssm, QuorumSettings settings) => AwsFailures.Explain(
-        "The record of the stack could not be written",
+        "The SSM parameter that tracks the Pulumi stack could not be written",
         "ssm:PutParameter",
         () => new RecordStore(ssm, settings.ParameterPath)
             .WriteAsync(RecordName.Stack, JsonSerializer.Serialize(this, JsonFormats.Strict), CancellationToken.None));
@@ -64,7 +66,7 @@ internal sealed record StackHome(string Stack, string Backend)
 /// machines can have the same name.
 /// </summary>
 /// <param name="Runner">The Quorum process, and the command's start time by that machine's clock.</param>
-/// <param name="Place">The value of <see cref="Processes.Place"/> in that process.</param>
+/// <param name="Place">Identifies where the process ran; see <see cref="Processes.Place"/>.</param>
 /// <param name="Until">The latest time at which the command can have taken the lock.</param>
 internal sealed record EngineRun(StackLock Runner, string Place, bool HeldClusterLock, DateTimeOffset Until)
 {

@@ -12,7 +12,8 @@ internal static class StackWords
     /// <summary>Describes what an update is about to do.</summary>
     public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
-    /// <param name="local">The embedded AWS's report, or null on AWS. Each case has its own outcome facts, which programs rely on.</param>
+    /// <param name="local">The embedded AWS's report, or null on AWS. The outcome has different fields in the two cases, and programs rely
+    /// on those fields.</param>
     /// <param name="adopted">The URNs that the run has adopted.</param>
     public static StageOutcome Of(
         StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)

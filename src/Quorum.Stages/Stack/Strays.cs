@@ -22,8 +22,8 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
 
     /// <summary>
-    /// Searches for resources that a failed update may have created anyway, because a provider that retries a create can collide with its
-    /// own first attempt. Failed deletions are recorded for the next run to check.
+    /// Searches for resources that exist although Pulumi reported their creation as failed. This happens when the provider retries a create
+    /// call that had succeeded, and gets a name conflict. Also records failed deletions for the next run to check.
     /// </summary>
     /// <returns>True if a resource was adopted, so that the update can continue.</returns>
     /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
@@ -63,7 +63,7 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         var names = Words.List(foreign.Select(resource => resource.Name));
         return new(
             $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
-                + $"The existing resource is not adopted, because it does not have the tag {tag}.",
+                + $"The existing resource is not adopted into the stack, because it does not have the tag {tag}.",
             $"if the resource belongs to this cluster, add that tag; if nobody needs it, delete it; then run {Advice.Again}\n"
                 + $"if it belongs to somebody else, see {Advice.Docs("stack")}",
             failure);

@@ -284,7 +284,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         }
         catch (ElasticsearchException)
         {
-            // The roll decides how to handle a cluster that does not respond.
+            // Do not fail here if the cluster does not respond. The roll that follows handles that case.
             return false;
         }
     }

@@ -72,7 +72,7 @@ internal static class Diagnosis
         if (seen.Partial.Contains("security_exception", StringComparison.Ordinal))
         {
             var refused = "some nodes refuse the login, which happens while the security index is unavailable";
-            Remedy remedy = $"log in as an administrator, who may read the rescue login, and run {Advice.Status}";
+            Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use the nodes' rescue login, and run {Advice.Status}";
             return new("login-refused", refused, seen.Partial, remedy, "red");
         }
 

@@ -13,8 +13,8 @@ using Quorum.Secrets;
 namespace Quorum.Status;
 
 /// <summary>
-/// Lists everything that expires, such as certificates and API keys. This is read-only and needs only the nightly role's permissions. The
-/// list also reports any part that could not be read.
+/// Lists everything that expires, such as certificates and API keys, and reports what could not be checked. It changes nothing, and needs
+/// only the permissions of the nightly workflow's IAM role.
 /// </summary>
 internal sealed class ExpiryReader(ProvisionedCluster cluster)
 {
@@ -62,7 +62,8 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
         var keys = await KeyExpiries.ReadAsync(client, _context.Clock.Now, cancellation);
 
-        // A deployment never creates an API key through RunCommand, because the key would remain in the command history.
+        // Deploy cannot renew API keys if it reaches the cluster through SSM RunCommand, because a new key would remain in the command
+        // history.
         return client.UsesRunCommand ? [.. keys.Select(key => key with { ByDeploy = false })] : keys;
     }
 

@@ -9,8 +9,9 @@ namespace Quorum.Status;
 internal static class LossInStatus
 {
     /// <summary>
-    /// Adds missing parameters to the problems of a status. Parameters that tasks need are listed first, because no task can start without
-    /// them. A missing login is listed last, because an interrupted change of logins has the same symptom.
+    /// Adds missing SSM parameters to the problems of a status. Parameters that ECS tasks need are listed first, because no task can start
+    /// without them. A missing login parameter is listed last, because it may only be the effect of an interrupted command that was
+    /// changing logins.
     /// </summary>
     public static async Task<ClusterStatus> AddAsync(
         ClusterStatus status, StageContext context, CancellationToken cancellation)
@@ -24,7 +25,7 @@ internal static class LossInStatus
         }
         catch (StageException)
         {
-            // The nightly role has no permission to list the parameters.
+            // The nightly workflow's IAM role has no permission to list the SSM parameters.
             return status;
         }
 
@@ -32,7 +33,8 @@ internal static class LossInStatus
 
         var loss = LossAdvice.ProblemOf(lost);
 
-        // If the TLS state parameter is missing, Quorum has queried a TLS cluster over plain HTTP, so all other problems are side effects.
+        // Without the SSM parameter that records the TLS state, Quorum queries a TLS cluster over plain HTTP. All other problems are then
+        // side effects of those failed requests.
         if (status.Problem is null || lost.OfTasks.Contains(lost.Names.TlsState))
             return status with { Problem = loss, OtherProblems = [], Room = [] };
 

@@ -41,7 +41,7 @@ internal static class LostData
     /// </summary>
     private static Remedy NextStep(List<UnassignedShards> lost)
     {
-        const string checkFirst = "attach the slot's volume if it is only detached; if it is gone";
+        const string checkFirst = "attach the slot's volume if it is only detached; if the volume is gone";
         var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
         if (indices.Count > 0) return $"{checkFirst}, see what a restore would lose: {RestoreOf(indices)}";
 

@@ -4,8 +4,8 @@ using Quorum.Running.Unfinished;
 namespace Quorum.Status;
 
 /// <summary>
-/// Merges the cluster's problems and the unfinished commands into one list, with the most urgent first. If finishing a command would fix
-/// the cluster's problem, that command comes first, because other advice would revert its work.
+/// Merges the cluster's problems and the unfinished commands into one list, with the most urgent first. If finishing a command would fix a
+/// problem, that command is listed first, because the usual fix for the problem would undo the command's work.
 /// </summary>
 internal static class ProblemList
 {
@@ -28,7 +28,7 @@ internal static class ProblemList
         var problems = WithoutEffects(seen);
         if (seen.IsBeingChanged) return WhileLocked(problems, works);
 
-        // Prefer the record of unfinished commands to these symptoms, because it identifies the interrupted command.
+        // If SSM lists the interrupted command, drop the generic "unfinished" problem, which cannot say which command to resume.
         if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
@@ -109,14 +109,15 @@ internal static class ProblemList
             FixedProblems.AnySlots => true,
             FixedProblems.StoppedSlots => name == "stopped",
 
-            // A rotation and a wipe query the cluster before they start a slot, so they need a cluster that responds.
+            // RotateSecrets and WipeSlot query the cluster before they start a slot, so resuming them helps only if the cluster responds.
             FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && seen.Uuid is not null,
             _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
         };
     }
 
     /// <summary>
-    /// Returns true if a restore cannot repair the lost indices, because it uses new names or covers only undamaged indices.
+    /// Returns true if finishing this restore would not repair the lost indices, because it restores under new names or covers only
+    /// undamaged indices.
     /// </summary>
     private static bool IsOfOtherIndices(WorkRecord restore, string problem, Symptoms seen)
     {

@@ -17,7 +17,7 @@ namespace Quorum.Status;
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
     public static Remedy FinishIt =>
-        $"to finish the change, run {Advice.Deploy}; to undo the change instead, first declare the slots as they were";
+        $"to finish the change, run {Advice.Deploy}; to undo the change instead, revert the slot settings before you deploy";
 
     public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
 
@@ -26,8 +26,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the target shape for the declared slots. Slots whose zone will have no subnet are not drained, but left to
-    /// <see cref="SlotGuard"/>.
+    /// Returns the slots that the cluster should have, and the slots to drain. A slot whose zone will have no subnet is not drained.
+    /// <see cref="SlotGuard"/> checks its removal instead.
     /// </summary>
     public Shape To(Goal declared)
     {
@@ -42,14 +42,13 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         return new(goal, leaving, sizes);
     }
 
-    /// <returns>
-    /// The steps, and a refusal if they cannot be run. An unreachable cluster causes no refusal, because a deployment waits for it.
-    /// </returns>
+    /// <returns>The steps, and an error if they cannot be run. An unreachable cluster is not an error, because a deployment waits for the
+    /// cluster.</returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
         CancellationToken cancellation) =>
         AwsFailures.Explain(Unread, Permissions, () => ReadPlanAsync(cancellation));
 
-    /// <summary>Stops a command that needs stable slots and roles while a reshaping is unfinished.</summary>
+    /// <summary>Refuses to run a command while a change of the cluster's slots or node roles is unfinished.</summary>
     /// <exception cref="StageException">Some slots still have to be removed or change their roles.</exception>
     public async Task RequireFinishedAsync(CancellationToken cancellation, Remedy? remedy = null)
     {
@@ -68,8 +67,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     }
 
     /// <summary>
-    /// Describes what the next deployment will do with an unfinished reshaping. The settings may have been reverted since the reshaping
-    /// began.
+    /// Describes what the next deployment will do with an unfinished change of slots or node roles. It completes the change, unless the
+    /// user has reverted the settings since the change began.
     /// </summary>
     /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
@@ -81,7 +80,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);
 
-        // In both lookups, the key is true if the slot is declared as it was before the reshaping.
+        // In both lookups, the key is true for a slot whose settings the user has reverted since the change began.
         (string Slots, string What)[] parts =
         [
             (Words.List(leaving[false]), "leave"),

@@ -18,7 +18,8 @@ internal sealed record SlotMachine
     public const string BootFailed = "; the ECS agent stays down";
 
     /// <summary>
-    /// Phrases that identify the start-up script's volume errors. For these errors, the volume's current state in EC2 is more reliable.
+    /// Phrases that identify volume errors in the start-up script's output. Such errors are diagnosed from the volume's current state in
+    /// EC2, which is more reliable than that output.
     /// </summary>
     private static readonly string[] AboutVolumes = ["for the data volume", "to be attached", "volumes carry", "does not mount"];
 

@@ -27,7 +27,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
     public override bool RunsUntilInterrupted => Watch;
 
-    /// <summary>Cached facts are safe to use, because the cache is cleared between two screen updates.</summary>
+    /// <summary>Lets Status cache what it reads. The display stays current, because the cache is cleared between screen updates.</summary>
     public override bool SharesFacts => true;
 
     protected override async Task ShowAsync(CommandRun run)
@@ -88,7 +88,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         return new(string.Join(Environment.NewLine, lines), remedy, outage);
     }
 
-    /// <summary>Returns the unfinished commands that are no longer running, or an empty list if their record cannot be read.</summary>
+    /// <summary>Returns the commands that stopped before finishing, or an empty list if they cannot be read from SSM.</summary>
     private static async Task<IReadOnlyList<WorkRecord>> UnfinishedAsync(CommandRun run)
     {
         var context = run.Context;

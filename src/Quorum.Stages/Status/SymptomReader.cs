@@ -20,15 +20,15 @@ using Quorum.Snapshots.Repair;
 
 namespace Quorum.Status;
 
-/// <summary>Collects the evidence that explains an observation: stopped tasks, recent log lines and allocation explanations.</summary>
+/// <summary>Collects evidence for diagnosing a cluster: stopped tasks, recent log lines and allocation explanations.</summary>
 internal sealed class SymptomReader(StageContext context, ProvisionedCluster cluster, ElasticsearchClient client)
 {
     private const int IndicesExplained = 20;
     private const int ShardsSearched = 5;
 
     /// <summary>
-    /// A file system is always slightly smaller than its volume. Below this fraction, it has not yet been extended after the volume was
-    /// enlarged.
+    /// A file system that is smaller than this fraction of its volume has not yet been extended after the volume was enlarged. The fraction
+    /// is below 1 because a file system is always slightly smaller than its volume.
     /// </summary>
     private const double GrownShare = 0.8;
 
@@ -271,7 +271,8 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     }
 
     /// <summary>
-    /// Returns the indices whose repair by a restore is unfinished. The list is empty if the role cannot read the record.
+    /// Returns the indices that a restore has started but not finished repairing. The list is empty if the caller may not read the repair's
+    /// progress from SSM.
     /// </summary>
     private async Task<string[]> RepairingAsync(string? uuid, SmokeObservation seen, CancellationToken cancellation)
     {
@@ -328,7 +329,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         }
         catch (ElasticsearchException)
         {
-            // The full disk is still reported.
+            // Ignore the error. Status still reports the full disk, only without listing the read-only indices.
             return [];
         }
     }

@@ -31,8 +31,8 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     public int? Members { get; init; }
 
     /// <summary>
-    /// The error of an incomplete node list, or null if the list is complete. An incomplete list cannot show which slots are in the
-    /// cluster.
+    /// The reason why Elasticsearch returned an incomplete node list, or null if the list is complete. A slot that is missing from an
+    /// incomplete list may still be in the cluster.
     /// </summary>
     public string? Partial { get; init; }
 

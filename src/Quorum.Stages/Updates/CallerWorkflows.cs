@@ -24,7 +24,9 @@ internal sealed partial class CallerWorkflows
         _folder = Path.GetRelativePath(_top, _root).Replace('\\', '/');
     }
 
-    /// <summary>True to add the <see cref="ProductionGate"/> condition to production jobs that lack it.</summary>
+    /// <summary>
+    /// True to add the condition that lets PRODUCTION_BY_HAND require a manual start to each production job that lacks it.
+    /// </summary>
     public bool AddsGate { get; init; }
 
     /// <summary>The template version that the team's workflows were created from. If null, no template changes are merged.</summary>
@@ -39,7 +41,7 @@ internal sealed partial class CallerWorkflows
 
     private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
 
-    /// <param name="source">The template lock with the commit that the workflows should call. Null leaves the commits unchanged.</param>
+    /// <param name="source">Specifies the commit of Quorum's workflows to call. Null leaves the commits unchanged.</param>
     public List<FileEdit> Edits(TemplateLock? source)
     {
         var edits = new List<FileEdit>();
@@ -100,7 +102,7 @@ internal sealed partial class CallerWorkflows
         var all = Calls(file, text);
         var calls = all.FindAll(call => call.TakesFolder);
 
-        // A call without a folder input refers to a cluster at the repository root, which may not exist.
+        // A job without a folder input works on the cluster at the repository root. Warn if the root has no cluster.
         var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
         if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
         {
@@ -128,7 +130,7 @@ internal sealed partial class CallerWorkflows
 
         if (calls.Count == 0) return null;
 
-        // The added lines move the calls in the text, so they are looked up again.
+        // Adding the folder inputs shifts the positions of the workflow calls in the text, so parse the text again.
         var withFolder = calls.Aggregate(text, WithFolder);
         var edited = WithGates(file, WithCommits(withFolder, Calls(file, withFolder), source));
         return new("moved the workflows to", to, ForTheTop(edited), file);
@@ -235,7 +237,7 @@ internal sealed partial class CallerWorkflows
 
     private static string WaitingWarning(string path) =>
         $"Quorum's changes were not applied to {path}, because the workflows that it calls may not support them. "
-        + $"Once it calls the workflows of this version, replace it with {path}{TextMerge.Suffix} and delete the {TextMerge.Suffix} file.";
+        + $"Once the file calls this version's workflows, replace it with {path}{TextMerge.Suffix} and delete the {TextMerge.Suffix} file.";
 
     /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
     private string AsWritten(string file, string template, Call call)

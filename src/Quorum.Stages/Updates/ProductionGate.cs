@@ -4,13 +4,14 @@ using YamlDotNet.RepresentationModel;
 namespace Quorum.Updates;
 
 /// <summary>
-/// The job condition that makes production deployments wait for a manual start when PRODUCTION_BY_HAND is true. It belongs in the team's
-/// own workflow, so calling a newer commit of Quorum's workflows does not add it.
+/// The job condition that makes production deployments wait for a manual start when PRODUCTION_BY_HAND is true. The condition must be
+/// written into the team's own workflow file. Calling a newer commit of Quorum's reusable workflows is not enough.
 /// </summary>
 internal static class ProductionGate
 {
     /// <summary>
-    /// The release whose update adds the condition. Later updates assume that the team removed a missing condition on purpose.
+    /// The release that introduced the job condition. Update adds the condition only to repositories from before this release. In newer
+    /// repositories, it assumes that the team removed the condition on purpose.
     /// </summary>
     public static readonly Version BroughtBy = new(1, 2, 0);
 

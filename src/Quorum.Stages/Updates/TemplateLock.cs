@@ -5,8 +5,9 @@ using Quorum.Foundation;
 namespace Quorum.Updates;
 
 /// <summary>
-/// The files that one version of Quorum writes into a repository. The packages contain the lock of their version, and a repository keeps
-/// the lock that its files came from. <see cref="Update"/> compares the two to distinguish the team's edits from Quorum's.
+/// A lock file with the original text of the files that one Quorum version writes into a repository. The NuGet packages contain the lock
+/// file of the new version, and the repository has that of its current version. <see cref="Update"/> compares the two to distinguish
+/// Quorum's changes from the team's edits.
 /// </summary>
 /// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
 /// <param name="Commit">The commit of these workflows.</param>
@@ -19,7 +20,9 @@ internal sealed partial record TemplateLock(string Repository, string Commit, Di
     /// <summary>The placeholders that remain in the workflows if Quorum was not packed from a GitHub clone.</summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
 
-    /// <summary>The first release that wrote lock files. Its lock files and packages are labelled 1.0.0.</summary>
+    /// <summary>
+    /// The first release that wrote lock files. This is release 1.1.0, although its lock files and packages are labelled 1.0.0.
+    /// </summary>
     private static readonly Version FirstWithALock = new(1, 1, 0);
 
     /// <summary>

@@ -12,8 +12,8 @@ using Failed = Quorum.Smoke.Failed;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Checks the bucket of the backup repository. Only the bucket's own account can read its policy, so the policies are tested indirectly: by
-/// the request here, and when the nodes verify the repository.
+/// Checks the bucket of the backup repository. The bucket policy is not inspected, because only the account that owns the bucket can read
+/// it. Missing permissions show up instead when this check queries the bucket, or when the nodes verify the repository.
 /// </summary>
 internal static class BackupCheck
 {

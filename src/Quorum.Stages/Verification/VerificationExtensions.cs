@@ -13,7 +13,7 @@ internal static class VerificationExtensions
         public UpgradeCheck Versions => context.Part(() => new UpgradeCheck(context));
 
         /// <summary>Checks which account the credentials belong to. The result is cached for the run.</summary>
-        /// <returns>A fact for the stage's outcome.</returns>
+        /// <returns>A name and value to show in the stage's result.</returns>
         /// <exception cref="StageException">The credentials do not belong to the account that the settings specify.</exception>
         public async Task<KeyValuePair<string, string>> CheckAccountAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
         {

@@ -112,13 +112,13 @@ public static class VerifyChecks
                 ],
                 $"{machines.Count} instances with {string.Join(", ", machines.Select(machine => machine.Profile).Distinct())}"))),
         new("data-volumes", Slots,
-            "A slot's data volume is found by its tag in the slot's zone: look for a second volume or a lost tag before you delete "
+            "A slot needs exactly one volume with its tag in its zone. Check for a duplicate volume or a missing tag before you delete "
                 + $"anything, then run {Advice.ProvisionInfra}",
             facts => facts.Volumes.Judge(volumes => Of(
                 [.. facts.Slots.SelectMany(slot => WrongVolumes(slot, [.. volumes.Where(volume => volume.Slot == slot.Name)]))],
                 $"{volumes.Count} volumes, encrypted, each in its slot's zone"))),
         new("subnets-routable", Network,
-            $"The agent needs a route and a NAT gateway to reach ECS and ECR. To recreate them, run {Advice.ProvisionInfra}",
+            $"The ECS agent needs a route and a NAT gateway to reach ECS and ECR. To recreate them, run {Advice.ProvisionInfra}",
             facts => facts.Routes.Judge(routes => Of(
                 [
                     .. routes.Where(route => route.Target.Length == 0).Select(route => $"{route.SubnetId} has no route for 0.0.0.0/0"),
@@ -133,9 +133,9 @@ public static class VerifyChecks
                 [.. rules.Dangers],
                 rules.Harmless == 0
                     ? "the security groups allow only the inbound traffic that the stack declares"
-                    : $"others have added {Words.Count(rules.Harmless, "rule")}, none for the internet or the transport port"))),
+                    : $"others have added {Words.Count(rules.Harmless, "rule")}, none open to the internet or on the transport port"))),
         new("bastion", Network,
-            "Terminate the bastion if it hangs, and Auto Scaling will replace it. Connect and ClusterAccess = ssm need the bastion",
+            "Terminate the bastion if it hangs, and Auto Scaling will replace it. The Connect target and ClusterAccess = ssm need it",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch
             {
                 ("Online", _) => Pass($"{bastion.InstanceId} is Online"),
@@ -146,7 +146,7 @@ public static class VerifyChecks
             "aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
             facts => facts.Slots.Count(slot => slot.NeedsMemory > 0) is > 0 and var running
                 ? Pass($"ECS runs {running} services with this role")
-                : Skip("no service runs yet; ECS creates this role with the first service, which the deploy role permits")),
+                : Skip("no service runs yet; ECS creates this role with the first service, and the deploy role allows that")),
         new("quotas", Account,
             "Request an increase in Service Quotas (EC2, Running On-Demand Standard instances, in vCPU)",
             facts => facts.Machines.Value is { } machines

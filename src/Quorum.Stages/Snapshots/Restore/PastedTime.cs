@@ -16,8 +16,8 @@ internal static partial class PastedTime
     ];
 
     /// <summary>
-    /// Returns null for a time without a UTC offset, because being an hour off can select a snapshot that already has the damage.
-    /// Abbreviations such as CST are ambiguous and are not accepted.
+    /// Parses a time, or returns null if it has no UTC offset. A guessed offset could select a snapshot that was taken after the data was
+    /// damaged. Time zone abbreviations such as CST are ambiguous and are not accepted.
     /// </summary>
     public static DateTimeOffset? Parse(string text)
     {

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// The data that <c>--restore-replace</c> deletes first: everything in this cluster that matches the requested names. This includes indices
-/// that the source cluster no longer has, because they would otherwise keep their aliases.
+/// The data that <c>--restore-replace</c> deletes before restoring: everything in this cluster that matches the requested names. Matching
+/// indices that the source cluster no longer has are deleted too, or their aliases would still point to them.
 /// </summary>
 internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList<string> Streams)
 {

@@ -5,18 +5,18 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// Compares a restored index with its original, document by document. The newest full snapshot is tried first. If the index has changed
-/// since that snapshot, a new snapshot is taken to allow an exact comparison.
+/// Restores an index from the newest full snapshot, and compares the copy with the original, document by document. If the original has
+/// changed since that snapshot, the comparison is repeated with a new snapshot.
 /// </summary>
 internal sealed class RestoreComparison(
     ElasticsearchClient client, ClusterSnapshots snapshots, RepositoryGoal goal, IClock clock)
 {
-    /// <summary>The name prefix of restored indices, by which a later drill finds the leftovers of an interrupted drill.</summary>
+    /// <summary>The name prefix of the indices that a restore drill creates. The next drill uses it to find leftover indices.</summary>
     public const string Prefix = "quorum-restored-";
 
     private const int Tries = 3;
 
-    /// <summary>Returns false on a cluster that nobody has written to yet, which has nothing to restore.</summary>
+    /// <summary>Returns true if the cluster has documents. Without documents, a restore drill has nothing to test.</summary>
     public async Task<bool> HasDocumentsAsync(CancellationToken cancellation)
     {
         var choice = await DrillChoice.ReadAsync(client, cancellation);
@@ -89,7 +89,8 @@ internal sealed class RestoreComparison(
     }
 
     /// <summary>
-    /// Verifies the first usable candidate. Moves on if an index disappears during the drill or is written to constantly.
+    /// Restores and verifies one of the candidate indices. Tries the next candidate if an index disappears during the drill or is written
+    /// to constantly.
     /// </summary>
     /// <returns>Null if all candidates have disappeared.</returns>
     private async Task<Result?> ProveOneOfAsync(
@@ -126,7 +127,7 @@ internal sealed class RestoreComparison(
         var index = subject.Index;
         if (subject.Count > IndexDigest.MostDocuments) await RequireRoomAsync(newest, subject, cancellation);
 
-        // A difference proves nothing yet, because the index may have changed since the snapshot.
+        // If this copy differs from the original, the snapshot may still be intact: the original may have changed since it was taken.
         var restored = await RestoredAsync(newest, index, progress, cancellation);
         if (await LiveAsync(index, progress, cancellation) == restored.Digest)
             return new(newest.Snapshot, index, restored.Digest, restored.Took);
@@ -168,7 +169,8 @@ internal sealed class RestoreComparison(
             var result = new Result(own.Snapshot, index, digest, took);
             if (digest == before || digest == after) return result;
 
-            // A data stream may never be idle, but it only grows. The restored count must lie between the counts before and after.
+            // A data stream may receive writes all the time, but documents are only added. The restored document count must therefore lie
+            // between the original's counts before and after the snapshot.
             var isBetween = before.Count <= digest.Count && digest.Count <= after.Count;
             if (after != before)
                 return isBetween ? result with { Between = $"{before.Count} and {after.Count}" } : null;
@@ -203,7 +205,7 @@ internal sealed class RestoreComparison(
             progress.Report(new(name, "restoring", Detail: $"{index} from {snapshot.Snapshot}"));
             await client.RestoreAsync(goal.Name, snapshot.Snapshot, new([index], name), cancellation);
 
-            // Replicas are copied from the primaries, and prove nothing about the snapshot.
+            // Wait only for the primary shards. Replicas are copied from the primaries, so they do not test the snapshot.
             await new RestoreWatch(client, clock, progress).PrimariesAsync([name], cancellation);
             var took = clock.Now - started;
             return (await IndexDigest.ReadUpToAsync(client, name, IndexDigest.MostDocuments, cancellation), took);
@@ -226,13 +228,16 @@ internal sealed class RestoreComparison(
         /// <summary>The original's document counts before and after the snapshot, if only the counts could be compared.</summary>
         public string? Between { get; init; }
 
-        /// <summary>False if the original was written to constantly. Elasticsearch has still verified each restored file.</summary>
+        /// <summary>
+        /// False if constant writes to the original index prevented a comparison with the restored copy. Even then, Elasticsearch has
+        /// verified each restored file.
+        /// </summary>
         public bool IsCompared { get; init; } = true;
 
         public string Proof => this switch
         {
             { IsCompared: false } => "not compared, because the original is written to all the time",
-            { Between: not null } => $"as expected, because the original had between {Between} documents during the snapshot",
+            { Between: not null } => $"as many as expected, because the original had between {Between} documents during the snapshot",
             { Digest.Sha256: "" } => "as many as the original (too many for a checksum)",
             _ => "the same checksum as the original",
         };

@@ -45,8 +45,8 @@ public sealed class RestorePlan
     internal RestoreSite Site => _site;
 
     /// <summary>
-    /// Returns the allocation filters to leave out. They are read from the original indices, because a snapshot does
-    /// not show its settings.
+    /// Returns the allocation filters that the restore must drop, because no node satisfies them. The filters are read from the original
+    /// indices in this cluster, because the snapshot API does not return index settings.
     /// </summary>
     internal string[] DeadFilters(IEnumerable<RestoredIndex> indices)
     {
@@ -118,7 +118,7 @@ public sealed class RestorePlan
     private static string ContentOf(string feature) => feature switch
     {
         GlobalState =>
-            "persistent settings, templates, pipelines and lifecycle policies; cluster/ is then applied again",
+            "persistent settings, templates, pipelines and lifecycle policies; the folder cluster/ is then applied again",
         Security => "users, roles and API keys; the logins in this cluster's SSM keep working",
         _ => $"the system indices of {feature}",
     };
@@ -133,7 +133,7 @@ public sealed class RestorePlan
     }
 
     /// <summary>
-    /// Returns true for a hidden index that already exists, as some do even in an empty cluster. A full restore skips it.
+    /// Returns true for an internal index that a full restore skips because it already exists. Even a new cluster has such indices.
     /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
@@ -142,8 +142,8 @@ public sealed class RestorePlan
         _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
 
     /// <summary>
-    /// Returns true if the index was created before the snapshot. A restored index keeps its original creation date, whereas an index that
-    /// a client has recreated is newer than the snapshot.
+    /// Returns true if the index was created before the snapshot. This distinguishes a restored index, which keeps its original creation
+    /// date, from an index of the same name that a client has created since.
     /// </summary>
     private bool PredatesSnapshot(string index)
     {

@@ -8,8 +8,8 @@ namespace Quorum.Snapshots;
 public sealed record RestoreProof(string Index, IndexDigest Digest, string? Against, bool Same)
 {
     /// <summary>
-    /// One restore reads at most this many documents for checksums. Further indices are only counted, unless the
-    /// snapshot has their checksum.
+    /// The maximum number of documents that one restore reads to compute checksums. Beyond this limit, an index is verified by its document
+    /// count alone, unless the snapshot's metadata has a checksum for that index.
     /// </summary>
     private const long MostDocuments = 1_000_000;
 

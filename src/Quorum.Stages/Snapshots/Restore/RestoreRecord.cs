@@ -9,14 +9,14 @@ namespace Quorum.Snapshots.Restore;
 /// </summary>
 /// <param name="Request">Identifies the command, and the cluster that it ran on.</param>
 /// <param name="Placement">This cluster's own allocation settings, which a snapshot's global state replaces.</param>
-/// <param name="Undo">The snapshot that saves the state that the restore replaces, or null if there is none.</param>
+/// <param name="Undo">The safety snapshot of everything that the restore overwrites, or null if none was taken.</param>
 /// <param name="HasState">True once the global state and the feature states are restored.</param>
 internal sealed record RestoreRecord(
     string Request, string Snapshot, Dictionary<string, string> Placement, string? Undo, bool HasState = false)
 {
     /// <summary>
-    /// The value that means "no record". The parameter is not deleted, because SSM does not allow a deleted parameter's name to be reused
-    /// at once.
+    /// The SSM parameter's value when no restore is unfinished. Quorum writes this value instead of deleting the parameter, because SSM
+    /// does not allow a deleted parameter to be recreated immediately.
     /// </summary>
     public const string None = "none";
 
@@ -27,13 +27,14 @@ internal sealed record RestoreRecord(
     ];
 
     /// <summary>
-    /// The shards, by index, that an earlier Quorum release allocated empty and was refilling. This release never adds any.
+    /// The lost shards, by index, that an earlier Quorum release recreated as empty shards and had not finished filling with restored
+    /// documents. This release adds no entries.
     /// </summary>
     public Dictionary<string, int[]> Refilling { get; init; } = [];
 
     /// <summary>
-    /// The ids of the API keys that worked before the users were replaced, without Quorum's own keys. Null when they
-    /// are unknown.
+    /// The ids of the API keys that were valid before the security feature was restored, or null if unknown. Quorum's own keys are not
+    /// listed.
     /// </summary>
     public string[]? WorkingKeys { get; init; }
 
@@ -43,16 +44,21 @@ internal sealed record RestoreRecord(
     /// </summary>
     public long? SnapshotsUntil { get; init; }
 
-    /// <summary>The names to restore, if the rest of the request is repaired in place. Null means all requested names.</summary>
+    /// <summary>
+    /// The requested names that need a regular restore, as opposed to an in-place repair of lost shards. Null means all requested names.
+    /// </summary>
     public string[]? Indices { get; init; }
 
     /// <summary>
-    /// The last snapshot for whose indices the aliases have been corrected. A resumed run leaves those aliases to the applications. Records
-    /// from an earlier release also list the preceding snapshots.
+    /// The last snapshot for which the restore has finished correcting the restored indices' aliases. A resumed run does not change those
+    /// aliases again. An earlier Quorum release also listed the preceding snapshots here.
     /// </summary>
     public string[] WithAliases { get; init; } = [];
 
-    /// <summary>Another restore that was unfinished when this restore began. It becomes the current record again afterwards.</summary>
+    /// <summary>
+    /// The saved state of an older restore that was unfinished when this restore began. It is kept so that the older restore can still be
+    /// resumed.
+    /// </summary>
     public RestoreRecord? Earlier { get; init; }
 
     /// <summary>
@@ -76,15 +82,18 @@ internal sealed record RestoreRecord(
         return HasState || later.Any(each => each.State == "SUCCESS" && lost.Exists(each.Indices.Contains));
     }
 
-    /// <summary>Returns the record of this request, or null.</summary>
+    /// <summary>Returns the saved state of the unfinished restore for this request, or null if there is none.</summary>
     public RestoreRecord? Of(string request) =>
         Request == request ? this with { Earlier = null } : Earlier?.Of(request);
 
-    /// <summary>Returns the records of the other requests, or null.</summary>
+    /// <summary>Returns the saved states of all unfinished restores except this request's, or null if there are none.</summary>
     public RestoreRecord? Without(string request) =>
         Request == request ? Earlier : this with { Earlier = Earlier?.Without(request) };
 
-    /// <summary>Puts this record in front of the others, and drops the oldest records if the SSM parameter would be too large.</summary>
+    /// <summary>
+    /// Adds this restore to the front of the list of unfinished restores. Drops the oldest entries if the list would not fit into its SSM
+    /// parameter.
+    /// </summary>
     public RestoreRecord Before(RestoreRecord? others)
     {
         var all = Shortened() with { Earlier = others };
@@ -105,8 +114,8 @@ internal sealed record RestoreRecord(
     private RestoreRecord? WithoutOldest() => Earlier is null ? null : this with { Earlier = Earlier.WithoutOldest() };
 
     /// <summary>
-    /// Returns true for a setting that places shards. A snapshot's value must not be kept: it may be from the middle of
-    /// a roll, or name another cluster's nodes and zones.
+    /// Returns true for a shard allocation setting. A restore must not keep the snapshot's value of such a setting, because it may be a
+    /// temporary value from a roll, or refer to another cluster's nodes and zones.
     /// </summary>
     public static bool IsPlacement(string setting) =>
         Placing.Any(start => setting.StartsWith($"cluster.routing.{start}", StringComparison.Ordinal));

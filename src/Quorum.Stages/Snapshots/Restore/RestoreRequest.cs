@@ -32,8 +32,7 @@ public sealed partial record RestoreRequest(
     internal string? BeforeText => Before?.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>
-    /// A hash of all parameters. A repeated command has the same key, and so recognises the record of its interrupted
-    /// run.
+    /// A hash of all restore options. When an interrupted command is repeated, it uses this key to find its saved progress.
     /// </summary>
     public string Key
     {

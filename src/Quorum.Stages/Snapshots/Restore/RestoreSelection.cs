@@ -32,7 +32,7 @@ public static partial class RestoreSelection
         var named = newestFirst.Find(each => each.Snapshot == request.Snapshot);
         if (named is not null) return named;
 
-        // If no snapshot fits, choose the closest match, so that the plan can report what it lacks.
+        // If no snapshot has everything requested, choose the closest match, so that the plan can report what that snapshot lacks.
         var candidates = Candidates(all, request, oldest)
             .Where(each => request.Snapshot is not null || !FullSnapshots.IsScratch(each.Snapshot))
             .ToList();
@@ -54,8 +54,8 @@ public static partial class RestoreSelection
     }
 
     /// <summary>
-    /// Returns the snapshots that match the request, best first. If the request specifies a name, snapshots from an Elasticsearch version
-    /// that is too new for the cluster are sorted last.
+    /// Returns the snapshots that match the request, best first. If the request specifies a snapshot name or prefix, snapshots taken by an
+    /// Elasticsearch version that is too new for this cluster are sorted last.
     /// </summary>
     internal static List<SnapshotContent> Candidates(
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
@@ -118,8 +118,8 @@ public static partial class RestoreSelection
     public static string Listed(IEnumerable<string> names) => Words.List(names.Distinct(), MostListed, none: "none");
 
     /// <summary>
-    /// Returns true if the snapshot's state allows the restore. PARTIAL is accepted if the request lists indices, because every snapshot is
-    /// partial while any index is red.
+    /// Returns true if the snapshot's state allows the restore. A PARTIAL snapshot is accepted for a restore of specific indices, because
+    /// one red index makes a snapshot PARTIAL even if the requested indices were saved completely.
     /// </summary>
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
         snapshot.State == "SUCCESS" || (snapshot.State == "PARTIAL" && request.Indices.Length > 0);

@@ -25,7 +25,10 @@ public sealed record RestoreSite(
     /// <summary>The indices and data streams of each alias.</summary>
     internal IReadOnlyDictionary<string, string[]> Aliases { get; init; } = new Dictionary<string, string[]>();
 
-    /// <summary>The empty hidden indices that the snapshot's versions will replace. The other properties omit these indices.</summary>
+    /// <summary>
+    /// The empty hidden indices in this cluster that the restore replaces with their copies from the snapshot. The other properties of this
+    /// object treat these indices as absent.
+    /// </summary>
     internal IReadOnlyList<string> Placeholders { get; init; } = [];
 
     /// <summary>The restore rate of each data node, in bytes per second.</summary>
@@ -60,8 +63,8 @@ public sealed record RestoreSite(
     }
 
     /// <summary>
-    /// Returns the allocation filters that must be dropped for the index to be allocated. These are the filters that match no node
-    /// individually, or all filters if dropping only those is not enough.
+    /// Returns the allocation filters that must be dropped so that the index can be allocated. Normally these are the filters that match no
+    /// node. If no node satisfies the remaining filters together, all filters are returned.
     /// </summary>
     internal string[] DeadFilters(IndexSettings? index)
     {
@@ -100,7 +103,8 @@ public sealed record RestoreSite(
     });
 
     /// <summary>
-    /// Returns how many replicas fit, at one shard copy per node. The minimum is 1, because a node may only be down briefly.
+    /// Returns how many replicas the index's tier can hold, at one shard copy per node. Returns at least 1, so that an index does not lose
+    /// its only replica while a node is briefly down.
     /// </summary>
     internal int MostReplicas(IndexSettings index) => Math.Max(1, NodesOf(TierOf(index)).Count() - 1);
 

@@ -35,8 +35,8 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
-        // Elasticsearch deletes invalidated keys after a week. If a key from this cluster's own snapshot was not valid just before the
-        // restore, it must therefore have been invalidated.
+        // Elasticsearch stops listing an invalidated key after a week. A restored key therefore counts as invalidated if it comes from this
+        // cluster's own snapshot and was not among the valid keys just before the restore.
         var knowsAll = isOfThisCluster && worked is not null;
         var revoked = knowsAll ? revived : await KnownRevokedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
@@ -58,8 +58,8 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     }
 
     /// <summary>
-    /// Returns the keys that were seen invalidated, and the keys of Quorum's users, who may have been retired since the
-    /// snapshot.
+    /// Returns the restored API keys to invalidate: keys that were listed as invalidated before the restore, and keys owned by users that
+    /// Quorum manages. Quorum may have retired those users since the snapshot.
     /// </summary>
     private async Task<List<ApiKeyInfo>> KnownRevokedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {

@@ -51,7 +51,9 @@ internal sealed class RestoredLogins(
                 $"give the nodes a rescue login, which a restore does not change: {Advice.Deploy}\nor {StoreIt}");
     }
 
-    /// <summary>Remembers Quorum's users and roles before the restore, because they may be newer than the snapshot.</summary>
+    /// <summary>
+    /// Remembers the users and roles that Quorum manages, because the restore removes any that were created after the snapshot.
+    /// </summary>
     public async Task NoteAsync(CancellationToken cancellation)
     {
         if (await IsIndexUnavailableAsync(cancellation)) return;
@@ -73,8 +75,8 @@ internal sealed class RestoredLogins(
     }
 
     /// <summary>
-    /// Resets the superuser to its current password once the security index has started. The reset is needed even if the password works,
-    /// because a node may have cached it while the index contains an old password.
+    /// Sets the superuser's password to the value in SSM once the restored security index has started. This is needed even if that password
+    /// still works: a node may accept it from its cache while the restored index contains an older password.
     /// </summary>
     public async Task RegainAsync(CancellationToken cancellation)
     {
@@ -94,7 +96,8 @@ internal sealed class RestoredLogins(
 
         throw new StageException(
             "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
-            $"{StoreIt}\nif that password is lost, store a new one that you create on a node with elasticsearch-reset-password -u elastic");
+            $"{StoreIt}\nif that password is lost, store a new password instead. "
+                + $"To create one, run this on a node: elasticsearch-reset-password -u elastic");
     }
 
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
@@ -115,13 +118,13 @@ internal sealed class RestoredLogins(
         var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
         if (lacking.Count > 0)
             warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the commands that created them");
-        // Keep the accounts that still exist. They have a password in SSM and have only lost their login parameter.
+        // Skip accounts that still have a password in SSM. They were not removed: only the SSM parameter with their login is missing.
         var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
         foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
             warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
 
-        // Disable accounts again according to SSM. Their state could not be read before the restore if the security index was lost, or if
-        // an earlier run had already restored it.
+        // Disable the accounts that SSM marks as disabled. The cluster's own state from before the restore cannot be used for this, because
+        // the security index may have been lost, or already overwritten by an interrupted run.
         foreach (var disabled in left.Where(account => published.Contains(names.Disabled(account))))
             await accounts.DisableAsync(disabled, cancellation);
 
@@ -141,15 +144,17 @@ internal sealed class RestoredLogins(
             return $"the login {stranger.Name} was not restored, because it had been {fate}";
         }
 
-        // Mark the login as undeclared, because this cluster's users.yml might not list it. If the file does, it adopts the login.
+        // Mark the login as not managed by users.yml, because this cluster's file might not list it. If the file does list the login,
+        // applying the file makes the login managed again.
         await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
         var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
         return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}: {stranger.Command}";
     }
 
     /// <summary>
-    /// Returns the restored users who keep the snapshot's password, because they may have chosen it themselves. SSM has only their initial
-    /// password, which others have seen. That password is only applied if the login was rotated or recreated after the snapshot.
+    /// Returns the human users who keep their password from the snapshot. They may have chosen that password themselves, while SSM has only
+    /// their initial password, which other people have seen. A user whose login was rotated or recreated after the snapshot is not
+    /// returned, and gets the password in SSM.
     /// </summary>
     private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
@@ -170,7 +175,8 @@ internal sealed class RestoredLogins(
     {
         await PutBackRolesAsync(cancellation);
 
-        // Each login alternates between two users, and the snapshot may contain the user that is now inactive.
+        // A login has two Elasticsearch users, and each password rotation switches between them. Handle both, because the snapshot may
+        // contain the user that is now inactive.
         var users = _users.Concat(await OursAsync(cancellation)).ToList();
         var withTwins = users.Concat(users.Select(TwinOf)).DistinctBy(user => user.Username);
 
@@ -213,7 +219,8 @@ internal sealed class RestoredLogins(
         return login is null ? null : connect(login);
     }
 
-    /// <returns>Null unless the cluster has a rescue login and accepts it.</returns>
+    /// <returns>A client that uses the rescue login, which works without the security index. Null if the cluster has no such login or
+    /// rejects it.</returns>
     private async Task<ElasticsearchClient?> WorkingRescueAsync(CancellationToken cancellation)
     {
         var rescue = await RescueAsync(cancellation);

@@ -10,8 +10,9 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Balancer;
 
 /// <summary>
-/// Removes the load balancer from a zone that the cluster is leaving. Pulumi's provider would replace the balancer, although AWS can change
-/// it in place. A first update therefore keeps the subnet, Quorum detaches it, and a second update deletes it.
+/// Removes the load balancer from a zone that the cluster is leaving. Pulumi's provider would replace the load balancer to do so. To avoid
+/// that, a first stack update keeps the zone's subnet, Quorum detaches the subnet through the AWS API, and a second update deletes the
+/// subnet.
 /// </summary>
 /// <param name="settings">The settings that apply after both updates.</param>
 internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
@@ -25,7 +26,10 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private string[] _leaving = [];
     private string? _obstacle;
 
-    /// <summary>The settings of the first update. A zone that stays only for the balancer needs no NAT gateway.</summary>
+    /// <summary>
+    /// The settings for the first stack update, which keeps the load balancer's subnet in the zone being left. That zone's NAT gateway is
+    /// not kept, because the load balancer does not need it.
+    /// </summary>
     public QuorumSettings Kept => (_leaving, _zone) switch
     {
         ([], _) => settings,
@@ -33,7 +37,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         (_, { } zone) => Keeping(settings.Infra.Kept with { FormerZone = zone with { HasNat = false } }),
     };
 
-    /// <summary>The settings whose preview has the steps of both updates.</summary>
+    /// <summary>
+    /// The settings to preview, so that one plan shows the stack updates both before and after the old subnet is detached.
+    /// </summary>
     public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
 
     private QuorumSettings KeptOnlyInTheBalancer => Keeping(settings.Infra.Kept with { BalancerSubnets = _leaving });
@@ -56,13 +62,13 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     /// <summary>
     /// Removes the subnets from the load balancer and its Pulumi state. A failure is only a warning, because an unused subnet does no harm.
     /// </summary>
-    /// <returns>True if the subnets were removed, so that the second update must run.</returns>
+    /// <returns>True if the subnets were detached. Another stack update must then run to delete them.</returns>
     public async Task<bool> TryRemoveAsync(IClock clock)
     {
         if (!CanBeRemoved) return false;
 
         stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_leaving));
-        // If this process is killed, the repair note makes the next run refresh the load balancer.
+        // Save a note in the stack first. If this process is killed, the note makes the next run refresh the load balancer's state.
         await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
         _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
         await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
@@ -70,7 +76,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     }
 
     /// <summary>
-    /// Adds the load balancer's subnet change to the plan, because Pulumi does not see it. Adds a warning instead if the change is blocked.
+    /// Adds the load balancer's subnet change to the plan. Pulumi's preview omits it, because Quorum makes the change directly in AWS. If
+    /// the change is blocked, adds a warning instead.
     /// </summary>
     public StackPlan AddTo(StackPlan plan)
     {
@@ -89,7 +96,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private string Warn()
     {
         var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the previous zone, because {_obstacle}. "
-            + $"Each deployment tries again; see {Advice.Docs("zone-lost")}";
+            + $"Each deployment tries again to remove the subnet; see {Advice.Docs("zone-lost")}";
 
         // Log the warning too, because the stack update that follows a drain prints no summary of its own.
         stack.Log.Warn(warning);

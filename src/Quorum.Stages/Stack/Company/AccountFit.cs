@@ -10,7 +10,8 @@ namespace Quorum.Stack.Company;
 
 /// <summary>A problem in the AWS account that would make a deployment fail partway.</summary>
 /// <param name="Ask">What to change, or what to ask the account's owner for.</param>
-/// <param name="Name">The <c>--allow</c> value that skips this check, for a fix that Quorum cannot detect.</param>
+/// <param name="Name">The <c>--allow</c> value that skips this check, for users who have solved the problem in a way that Quorum cannot
+/// detect.</param>
 internal sealed record AccountProblem(string Problem, string Ask, string? Name = null);
 
 /// <summary>Checks an externally managed VPC, KMS key or AMI before a cluster first uses it.</summary>
@@ -33,7 +34,8 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
         var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
         throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
 
-        // Skip a check for which the role lacks read permissions, so that a role such as the pull request's can still do its work.
+        // Skip a check if the caller lacks the read permissions for it, so that restricted IAM roles, such as the role for pull requests,
+        // still work.
         List<AccountProblem> NotChecked(Exception refusal)
         {
             progress.Report(new("account", "not checked", Detail: refusal.Message));

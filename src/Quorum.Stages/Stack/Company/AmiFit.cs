@@ -13,7 +13,7 @@ internal static class AmiFit
         var id = config.AmiId;
         var response = await ec2.DescribeImagesAsync(new() { Filters = [new("image-id", [id])], IncludeDeprecated = true }, cancellation);
         if (response.Images is not [var image])
-            return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or have it shared with {config.AccountId}")];
+            return [new($"this account has no AMI {id} in {config.Region}", $"correct amiId, or share the AMI with {config.AccountId}")];
 
         var misfits = new List<AccountProblem>();
         var needed = AmiLock.ArchitectureOf(config.AmiInstanceType);

@@ -59,7 +59,7 @@ internal sealed class ForeignThings(
     {
         var names = await zone.NamesAsync();
 
-        // Ignore slot names. Each slot writes its own DNS record, which remains after the slot is removed.
+        // Ignore DNS records named after slots. Slots create these records outside the stack, and a removed slot leaves its record behind.
         var declared = stack.OfType(AwsTypes.Record).Select(record => record.Text("name") ?? "").Append(config.DnsZone);
         return names.Except(declared).Where(name => !SlotSpec.IsName(name.Split('.')[0])).Select(name => $"the DNS name {name}");
     }

@@ -17,8 +17,8 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
     /// <summary>
-    /// Checks the configured key. A key that cannot be inspected also counts as a problem, because with an unusable key no slot could
-    /// launch a replacement instance.
+    /// Checks the configured KMS key. A key that cannot be inspected is also reported as a problem: if it turned out to be unusable, no
+    /// slot could launch a replacement instance.
     /// </summary>
     public async Task<List<AccountProblem>> OfGivenAsync(string key)
     {

@@ -23,7 +23,7 @@ internal static class NetworkFit
         {
             var shared = $"{vpc.VpcId} is shared by the account {vpc.OwnerId}, and only its owner can associate a private hosted zone";
             var fix = $"ask for a VPC owned by the account {config.AccountId}, "
-                + "or remove \"vpcId\" from InfraOptions and have the cluster's own VPC peered";
+                + "or remove \"vpcId\" from InfraOptions so that Quorum creates a VPC, and peer the two VPCs";
             return [new(shared, fix)];
         }
 

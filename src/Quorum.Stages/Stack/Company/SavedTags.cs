@@ -7,14 +7,16 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Company;
 
-/// <summary>Finds external tags that look like Quorum's own, because an earlier release's refresh saved them in the state.</summary>
+/// <summary>
+/// Finds tags that were added outside Quorum, but that an earlier release saved in the Pulumi state as if Quorum had set them.
+/// </summary>
 internal static class SavedTags
 {
     private static readonly Version FirstToSaveNone = new(1, 4, 0);
 
     /// <summary>
-    /// Returns the keys of undeclared tags that the plan would remove. A tag that is on every resource is excluded, because it is a team
-    /// tag that was removed from the settings.
+    /// Returns the keys of externally added tags that the plan would remove. A tag that is on every resource does not count as external: it
+    /// is assumed to be a tag that the team once declared and has now removed from the settings.
     /// </summary>
     public static List<string> OfOthers(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {

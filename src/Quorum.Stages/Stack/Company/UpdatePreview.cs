@@ -9,8 +9,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Company;
 
 /// <summary>
-/// Previews an update that preserves what others have added. A tag is external if the stack has never set its key. The provider is
-/// configured to ignore such keys, and the stack remembers them.
+/// Previews a stack update that preserves tags added outside Quorum. A tag counts as external if the stack has never set its key. Pulumi's
+/// AWS provider is configured to ignore such keys, in this update and in later ones.
 /// </summary>
 internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, InfraConfig declared, IProgress<StageProgress> progress)
 {
@@ -18,8 +18,8 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     private InfraConfig? _config;
 
     /// <summary>
-    /// False if this update adds ignored tags and must therefore skip the refresh. Pulumi refreshes with the previous update's provider
-    /// settings, so it would read a newly ignored tag into the state and then remove the tag.
+    /// False if this update adds keys to ignoreTags, and must therefore skip the refresh. A refresh still uses the previous ignoreTags
+    /// list. It would read the newly ignored tags into the state, and the update would then remove them from AWS.
     /// </summary>
     public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
 
@@ -42,8 +42,8 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
 
     /// <summary>
-    /// Returns the resources whose normally ignored inputs must be updated this time: the hosted zone if the VPC changes, and the bastion's
-    /// launch template if it needs an AMI for another architecture.
+    /// Returns the resources for which this update must apply changes that Pulumi is normally told to ignore. These are the hosted zone if
+    /// the VPC changes, and the bastion's launch template if its CPU architecture changes.
     /// </summary>
     private IEnumerable<string> Moving(IReadOnlyList<PlannedStep> plan)
     {

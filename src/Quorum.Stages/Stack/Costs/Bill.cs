@@ -7,7 +7,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Costs;
 
-/// <summary>Formats the monthly cost of a resource graph, and the effect of a change on that cost.</summary>
+/// <summary>Formats the monthly cost of a stack's resources, and the effect of a change on that cost.</summary>
 internal static class Bill
 {
     public static string Render(ResourceGraph graph, Prices prices)
@@ -23,8 +23,8 @@ internal static class Bill
     }
 
     /// <summary>
-    /// Writes a line for each item whose count changes, the largest first, and then their sum. The text is empty when
-    /// no count changes.
+    /// Returns a line for each billable item whose quantity changes, largest change first, followed by the total change in cost. Returns an
+    /// empty string if no quantity changes.
     /// </summary>
     public static string RenderChange(ResourceGraph before, ResourceGraph after, Prices prices)
     {
@@ -57,7 +57,7 @@ internal static class Bill
         + (BilledItems.HasContainerInsights(graph) ? ", Container Insights.\n" : ".\n")
         + SnapshotNotes(StackSlots.SavedOutputs(graph));
 
-    /// <summary>Describes the snapshots without a price, because their cost depends on how much the data changes.</summary>
+    /// <summary>Describes the snapshot schedule. No price is given, because the cost depends on how much the data changes.</summary>
     private static string SnapshotNotes(InfraOutputs? cluster)
     {
         if (cluster?.Snapshots is not { } plan) return "";
@@ -69,7 +69,8 @@ internal static class Bill
         return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
 
         static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, which store the data plus {schedule.Days} days of changes.\n";
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, "
+            + $"which together store the data plus {schedule.Days} days of changes.\n";
     }
 
     private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>

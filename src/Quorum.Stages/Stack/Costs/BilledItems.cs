@@ -70,7 +70,10 @@ public static partial class BilledItems
         .SelectMany(cluster => Parts(cluster, "settings"))
         .Any(setting => setting.Text("name") == "containerInsights" && setting.Text("value") != "disabled");
 
-    /// <summary>Counts the custom metrics that alarms and the dashboard refer to, because metrics are not resources in the graph.</summary>
+    /// <summary>
+    /// Counts the custom CloudWatch metrics. Metrics are not Pulumi resources, so they are found through the alarms and the dashboard that
+    /// use them.
+    /// </summary>
     private static int CustomMetrics(ResourceGraph graph, IEnumerable<GraphResource> watched)
     {
         var own = watched.Where(metric => metric.Text("namespace") == Observability.MetricNamespace)

@@ -13,7 +13,10 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     public Task<Listing> ListAsync(CancellationToken cancellation) => RequestAsync<Listing>("resources", null, cancellation);
 
-    /// <summary>Registers existing resources with the embedded AWS, which did not store them in state formats up to 4.</summary>
+    /// <summary>
+    /// Registers the stack's existing resources with the embedded AWS. This is needed after an upgrade, because versions 4 and earlier of
+    /// the embedded AWS's state format had no list of resources.
+    /// </summary>
     public Task LearnAsync(IEnumerable<GraphResource> resources, CancellationToken cancellation) =>
         RequestAsync<Report>("resources/learn", resources, cancellation);
 
@@ -52,7 +55,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     /// <param name="Balancer">The load balancer's address.</param>
     public sealed record Report(RecordedOnly[] NoLocalMeaning, SlotInstance[] Instances, string? Balancer)
     {
-        /// <summary>Adds the addresses, which on AWS are known only once an instance runs.</summary>
+        /// <summary>Adds the local addresses to the stack's outputs. On AWS, an address is known only once its instance runs.</summary>
         public InfraOutputs Locate(InfraOutputs outputs)
         {
             var addresses = Instances.ToDictionary(each => each.Slot, each => each.Address);
@@ -65,8 +68,8 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     public sealed record SlotInstance(string Slot, string Address);
 
-    /// <param name="IsOfARelease">True for an older release's state. The list is then not valid until <see cref="LearnAsync"/> has
-    /// run.</param>
+    /// <param name="IsOfARelease">True if an older Quorum release wrote the embedded AWS's state. The list of resources is then not valid
+    /// until <see cref="LearnAsync"/> has run.</param>
     public sealed record Listing(bool IsOfARelease, Entry[] Resources);
 
     /// <param name="AwsId">The id that AWS assigned, or null if the id is derived from the name.</param>

@@ -7,7 +7,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// The files of a stack on the embedded AWS: the applied graph, a journal of the calls since it was saved, and a lock.
+/// The files that store a stack on the embedded AWS: the last saved list of resources, a journal of the resource operations since then, and
+/// a lock.
 /// </summary>
 internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 {

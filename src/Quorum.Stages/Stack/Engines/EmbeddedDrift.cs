@@ -6,10 +6,12 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>Handles changes that others made to a resource in the same way as Pulumi and its AWS provider.</summary>
+/// <summary>Imitates how Pulumi and its AWS provider handle a resource that was changed outside the stack.</summary>
 internal static class EmbeddedDrift
 {
-    /// <summary>Returns the inputs that a refresh finds, without the ignored tags and changes.</summary>
+    /// <summary>
+    /// Returns a resource's inputs as a refresh would read them, leaving out the tags and changes that Pulumi is told to ignore.
+    /// </summary>
     public static JsonElement Seen(GraphResource known, GraphResource inTheAccount, List<string> ignoredTags)
     {
         if (JsonElement.DeepEquals(known.Inputs, inTheAccount.Inputs)) return inTheAccount.Inputs;

@@ -11,8 +11,8 @@ using static Quorum.Stack.Engines.PendingOperation;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// A stack on the embedded AWS. The program runs in test mode, and its graph is applied by the rules of Pulumi's engine:
-/// one resource at a time, with protection, pending operations and a lock. A planned replacement is applied as an in-place update.
+/// Replaces Pulumi's engine on the embedded AWS. It runs the Pulumi program in test mode, and applies the declared resources one at a time.
+/// Like Pulumi, it has deletion protection, pending operations and a lock. Unlike Pulumi, it applies a replacement as an in-place update.
 /// </summary>
 /// <param name="writes">False for a read-only run, which also works while the embedded AWS is down.</param>
 internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine
@@ -146,8 +146,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
         var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
-        // A new build that produces the same graph causes no update. Save the new identity anyway, or every later run would export the
-        // graph again.
+        // If a new build declares the same resources, no update runs. Record that the saved resources match this build anyway, or every
+        // later run would have to run the Pulumi program again to find that out.
         if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
         return _wanted ??= (wanted, wanted.Graph);
     }

@@ -6,17 +6,19 @@ using Quorum.Settings;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Reconciles a stack with the embedded AWS after an upgrade from a release with format 4 or older, or after the graph file was lost.
+/// Brings a stack back in line with the resources in the embedded AWS. This is needed if the stack's state file was lost, or after an
+/// upgrade from version 4 or earlier of the embedded AWS's state format.
 /// </summary>
 internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount account)
 {
     /// <summary>
-    /// The file in which an older release listed the resources that Destroy kept. Up to format 4, Destroy deleted the graph.
+    /// The file in which older releases (state format 4 or earlier) listed the resources that Destroy kept. Those releases deleted the
+    /// stack's state file on Destroy.
     /// </summary>
     private readonly string _keptNames = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
 
     /// <summary>
-    /// Rebuilds the stack of a profile that has no graph file from the account's resources whose URNs belong to the profile.
+    /// Rebuilds a stack whose state file is missing. The new state contains the account's resources whose URNs belong to the profile.
     /// </summary>
     public async Task<StackState> FindAsync(bool queriesAccount, CancellationToken cancellation)
     {

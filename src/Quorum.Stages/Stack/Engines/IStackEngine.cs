@@ -40,17 +40,21 @@ internal interface IStackEngine : IDisposable
 }
 
 /// <summary>
-/// An edit of the stack's state that changes no AWS resource. Like every state import, it discards all pending operations.
+/// An edit of the stack's state that changes no AWS resource. Applying it discards all pending operations, as every <c>pulumi stack
+/// import</c> does.
 /// </summary>
 internal sealed record StackRepair
 {
     /// <summary>The existing resources to add to the state, each with its AWS id.</summary>
     public IReadOnlyList<GraphResource> Adopted { get; init; } = [];
 
-    /// <summary>The URNs of adopted resources that from now on count as created by the stack.</summary>
+    /// <summary>
+    /// The URNs of imported resources that are confirmed to belong to this cluster. From now on, they are treated as if the stack had
+    /// created them.
+    /// </summary>
     public IReadOnlyList<string> Proved { get; init; } = [];
 
-    /// <summary>The repair note to save in the stack, or null to remove the note.</summary>
+    /// <summary>The remaining repair work to save in the stack for a later run, or null to clear it.</summary>
     public RepairNote? Note { get; init; }
 
     /// <summary>The keys of the tags to remove from the state. The tags remain on the AWS resources.</summary>
@@ -93,7 +97,8 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
     /// <summary>
-    /// Collapses the three steps of each replacement into one. A leftover delete step of an earlier replacement counts as a deletion.
+    /// Merges the three steps that Pulumi reports for a replacement (create, replace, delete) into one. A delete step that is left over
+    /// from an earlier update's replacement counts as a plain deletion.
     /// </summary>
     public static IEnumerable<PlannedStep> OnceEach(IReadOnlyList<PlannedStep> steps) =>
         from step in steps
@@ -102,7 +107,7 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
         where !isAPart || !steps.Contains(step with { Operation = OperationType.Replace })
         select isAPart ? step with { Operation = deletesTheOld ? OperationType.Delete : OperationType.Create } : step;
 
-    /// <summary>Returns a copy of the plan in which these resources are adopted instead of created.</summary>
+    /// <summary>Returns a copy of the plan in which these resources are imported into the stack instead of created.</summary>
     public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
     {
         var names = resources.Select(resource => resource.Name).ToHashSet();

@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Sends SIGINT to a child process, unless the child has already received it. Ctrl+C in a terminal signals the entire process group, but a
-/// cancelled job signals only this process, and a signal handler cannot distinguish the two. A helper shell in the same group therefore
-/// sends the signal. If the entire group was signalled, that shell has already exited and sends nothing.
+/// Ensures that a child process receives SIGINT exactly once. Ctrl+C signals the entire process group, including the child, but a cancelled
+/// CI job signals only this process. A signal handler cannot tell which happened, so the signal is forwarded through a helper shell in the
+/// same group. Ctrl+C terminates that shell too, which prevents a second signal.
 /// </summary>
 internal sealed class InterruptRelay : IDisposable
 {

@@ -69,7 +69,8 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
 
     public Task RefreshAsync(IReadOnlyList<string>? urns, CancellationToken cancellation)
     {
-        // Without a target, Pulumi would refresh everything. Always target the root resource, which has no counterpart in AWS.
+        // With an empty target list, Pulumi would refresh everything. Add the stack's root resource so that the list is never empty.
+        // Refreshing that resource reads nothing from AWS.
         List<string> targets = urns is null ? [] : [.. _root, .. urns];
         return UpdateAsync(
             "refresh", listener => Stack.RefreshAsync(new() { Color = NoColor, Target = targets, OnEvent = listener }), cancellation);
@@ -102,7 +103,8 @@ internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgre
     }
 
     /// <summary>
-    /// Returns an action that restores the stack file. Even a preview must write that file, because Pulumi reads its configuration there.
+    /// Returns an action that reverts the stack's configuration file to its current content. Even a preview has to modify that file,
+    /// because Pulumi reads its configuration from it.
     /// </summary>
     private Action RememberStackFile()
     {

@@ -85,8 +85,9 @@ internal sealed class PulumiEvents
     }
 
     /// <summary>
-    /// Detects drift by comparing only the outputs that are also inputs. Other values are unreliable: even if nothing has changed, a
-    /// refresh rewrites some inputs and fills in outputs that other resources set, such as a role's policies.
+    /// Detects drift by comparing a resource's outputs before and after a refresh. Only outputs that have a matching input are compared.
+    /// Other values change even without drift: a refresh rewrites some inputs, and fills in outputs that other resources set, such as a
+    /// role's policies.
     /// </summary>
     private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
     {

@@ -53,7 +53,7 @@ internal static class PulumiExport
         foreach (var resource in resources) Edit(resource!, repair, now);
         return document.ToJsonString();
 
-        // An existing entry with the same URN is reused in place, because each entry must come before the entries that depend on it.
+        // If the state already has an entry with this URN, keep its position, because Pulumi requires each entry to precede its dependents.
         void Adopt(GraphResource resource)
         {
             var entry = resources.FirstOrDefault(each => UrnOf(each) == resource.Urn)?.AsObject();
@@ -118,7 +118,7 @@ internal static class PulumiExport
         var type = Text(resource, "type") ?? "";
         var dependencies = List(At(resource, "dependencies")).Select(each => $"{each}").ToList();
 
-        // The stack owns neither providers, which do not exist in AWS, nor external resources, which it only reads.
+        // Two kinds of entries are not AWS resources that the stack owns: Pulumi providers, and external resources that are only read.
         var isOwned = Is("custom") && !Is("external") && !type.StartsWith("pulumi:", StringComparison.Ordinal);
         return new(
             type, urn.Split("::")[^1], urn, Text(resource, "parent"), isOwned,

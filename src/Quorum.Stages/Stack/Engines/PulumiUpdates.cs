@@ -10,8 +10,8 @@ namespace Quorum.Stack.Engines;
 internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgress> progress, IClock clock)
 {
     /// <summary>
-    /// How long to wait for Pulumi's first event before forwarding an interrupt. An earlier interrupt may terminate the CLI and leave the
-    /// lock behind.
+    /// How long to wait for Pulumi's first event before forwarding an interrupt. If the CLI is interrupted before that event, it may exit
+    /// without releasing the stack lock.
     /// </summary>
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(20);
 

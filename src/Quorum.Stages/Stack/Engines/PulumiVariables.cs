@@ -5,7 +5,9 @@ namespace Quorum.Stack.Engines;
 /// <summary>Finds the environment variables that would change what Pulumi does to the stack, or make its state less safe.</summary>
 internal static class PulumiVariables
 {
-    /// <summary>Pulumi reads each of its flags from a variable with this prefix. A flag that we do not know counts as harmful.</summary>
+    /// <summary>
+    /// The prefix of the environment variables that set Pulumi's command-line flags. Only flags known to be harmless are passed on.
+    /// </summary>
     private const string OptionPrefix = "PULUMI_OPTION_";
 
     /// <summary>These flags enforce a company's policies, or only affect speed and diagnostics.</summary>
@@ -23,7 +25,7 @@ internal static class PulumiVariables
         // With this variable, an update would keep changing resources after a step has failed.
         "PULUMI_CONTINUE_ON_ERROR",
 
-        // These variables change how Pulumi compares, previews and refreshes, and the guards rely on the default behaviour.
+        // These variables change how Pulumi compares, previews and refreshes. Quorum's safety checks of a plan rely on the defaults.
         "PULUMI_DISABLE_PROVIDER_PREVIEW", "PULUMI_ENABLE_LEGACY_DIFF", "PULUMI_ENABLE_LEGACY_REFRESH_DIFF", "PULUMI_RUN_PROGRAM",
     ];
 

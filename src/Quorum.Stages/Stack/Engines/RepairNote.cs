@@ -7,12 +7,13 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// The remaining work of an unfinished repair. A state import discards Pulumi's pending operations, so the work is recorded in a stack
-/// output instead. A single import then saves both the note and the affected resources.
+/// The work that remains in an unfinished repair of the Pulumi state. It is stored in a stack output, because <c>pulumi stack import</c>
+/// discards pending operations. One import can thus save the repaired resources and the remaining work together.
 /// </summary>
 /// <param name="Creates">The resources whose creation failed, but which AWS may have created anyway.</param>
 /// <param name="Stale">The URNs that must be refreshed before planning.</param>
-/// <param name="OwnTags">The tag keys that were in the state before the repair. A refresh also adds tags that others have set.</param>
+/// <param name="OwnTags">The tag keys that were in the state before the repair. They distinguish the stack's own tags from external tags
+/// that a refresh reads in.</param>
 internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnlyList<string> Stale, IReadOnlyList<string> OwnTags)
 {
     private const string Output = "quorumRepair";
@@ -23,7 +24,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     public static RepairNote? In(ResourceGraph stack) =>
         PulumiExport.Text(stack.Outputs, Output) is { } text ? JsonSerializer.Deserialize<RepairNote>(text, JsonFormats.Strict) : null;
 
-    /// <summary>Returns the stack's repair note, or an empty note if the stack has none.</summary>
+    /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
     public static RepairNote For(ResourceGraph stack) => In(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
 
     /// <param name="note">Null removes the note.</param>
@@ -33,7 +34,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
         else outputs[Output] = JsonSerializer.Serialize(note with { Creates = [.. note.Creates.Select(NoSecrets)] }, JsonFormats.Strict);
     }
 
-    // Remove secret inputs, because the note is not encrypted and no lookup needs them.
+    // Remove secret inputs, because the note is stored unencrypted. They are not needed to find the resource in AWS.
     private static GraphResource NoSecrets(GraphResource resource)
     {
         JsonProperty[] all = resource.Inputs.ValueKind == JsonValueKind.Object ? [.. resource.Inputs.EnumerateObject()] : [];

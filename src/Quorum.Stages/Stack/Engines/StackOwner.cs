@@ -6,8 +6,8 @@ using static Quorum.Stack.Graph.AwsTypes;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// The cluster that a stack's resources belong to. This is read from the resources, because a stack whose first update failed has no
-/// outputs.
+/// The cluster that a stack's resources belong to. It is read from the resources instead of the stack's outputs, because a stack whose
+/// first update failed has no outputs.
 /// </summary>
 /// <param name="Account">Null if the stack does not record the account.</param>
 /// <param name="Region">Null if the stack does not record the region.</param>

@@ -17,13 +17,17 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
     /// <summary>Null if no resource in the stack has a cluster tag. Always null on the embedded AWS, which has only one cluster.</summary>
     public StackOwner? Owner { get; init; }
 
-    /// <summary>The values that the provider last read for each URN. Null if the graph's inputs already contain these values.</summary>
+    /// <summary>
+    /// The values that the provider last read from AWS, by URN. Null if the resources' saved inputs already contain these values.
+    /// </summary>
     public IReadOnlyDictionary<string, JsonElement>? Outputs { get; init; }
 
     public IEnumerable<string> PendingDeletes =>
         Pending.Where(operation => operation.Kind == PendingOperation.Deleting).Select(operation => operation.Resource.Urn);
 
-    /// <summary>The resources that may or may not have been created, from Pulumi's pending operations and from the repair note.</summary>
+    /// <summary>
+    /// The resources that may or may not have been created: Pulumi's pending creates, and those that an unfinished repair has saved.
+    /// </summary>
     public IEnumerable<GraphResource> PendingCreates =>
         Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
             .Concat(RepairNote.In(Graph)?.Creates ?? [])

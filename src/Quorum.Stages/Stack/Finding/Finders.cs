@@ -10,7 +10,7 @@ internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
 {
     public static Found Unknown { get; } = new([], "Quorum cannot look it up");
 
-    /// <summary>True if the id was derived from the inputs, which means that at most one such resource exists.</summary>
+    /// <summary>True if the resource's inputs, such as its name, determine its id. AWS can then have at most one such resource.</summary>
     public bool IsAName { get; init; }
 }
 
@@ -29,7 +29,8 @@ internal static class Finders
         ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
         ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
 
-        // These ids are derived from the inputs. If the resource does not exist, the refresh after adoption removes it from the state.
+        // These ids are computed from the inputs, without querying AWS. If a resource does not exist, the refresh that follows the import
+        // removes it from the state again.
         [AwsTypes.Group] = Named("{name}"),
         ["aws:cloudwatch/dashboard:Dashboard"] = Named("{dashboardName}"),
         [AwsTypes.LogGroup] = Named("{name}"),
@@ -77,7 +78,8 @@ internal static class Finders
         ["aws:vpc/securityGroupEgressRule:SecurityGroupEgressRule"] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: true),
         [AwsTypes.IngressRule] = (lookup, rule) => lookup.RuleAsync(rule, isEgress: false),
 
-        // SNS lists no id until a subscription is confirmed. Subscribing the same address again creates no duplicate.
+        // Always report a subscription as not found, because SNS lists no id until it is confirmed. This is safe: subscribing the same
+        // address again creates no duplicate.
         ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new Found([])),
     };
 

@@ -9,7 +9,8 @@ using static Quorum.Clients.Aws.QueryCall;
 namespace Quorum.Stack.Finding;
 
 /// <summary>
-/// Looks up one resource in AWS. Most calls use plain HTTP, because a NuGet feed may lack the SDK package for the service.
+/// Looks up one resource in AWS. Most calls send signed requests without the AWS SDK, because a NuGet feed may lack the SDK package for the
+/// service.
 /// </summary>
 /// <param name="clientOf">Creates an HTTP client that sends signed requests to the given AWS service.</param>
 internal sealed class Lookup(
@@ -60,8 +61,8 @@ internal sealed class Lookup(
         // Skip volumes restored from an EBS snapshot. A stack update never creates those, and SlotVolumes handles them.
         items.RemoveAll(item => Text(item, "snapshotId") is [_, ..]);
 
-        // The provider removes a new security group's allow-all egress rule in a second call. If that call was missed, no later update
-        // removes the rule.
+        // The provider creates a security group in one call, and removes its default allow-all egress rule in a second call. If the run was
+        // interrupted between the two calls, no later update removes the rule.
         var outgoing = items.SelectMany(item => Find(item, "ipPermissionsEgress")?.Elements() ?? []);
         var isOpen = outgoing.Any(rule => Text(rule, "ipProtocol") == AnyProtocol);
         return IdsOf(items, id) with { Doubt = isOpen ? "it was only partly created, and still allows all outbound traffic" : null };
@@ -108,8 +109,8 @@ internal sealed class Lookup(
     }
 
     /// <summary>
-    /// Finds a private hosted zone by its name, which is unique within a VPC. The zone's comment identifies its owner, because tags are
-    /// added only after creation.
+    /// Finds a private hosted zone by its name, which is unique within a VPC. The owner is identified by the zone's comment instead of its
+    /// tags, because an interrupted update may have created the zone without tagging it.
     /// </summary>
     public async Task<Found> ZoneAsync(GraphResource zone)
     {
@@ -158,8 +159,8 @@ internal sealed class Lookup(
         return new(ids);
     }
 
-    /// <returns>Null if the key is pending deletion, or if its policy denies access. The policy of the cluster's key allows
-    /// access.</returns>
+    /// <returns>The key's description. Null if the key is pending deletion or access is denied. A key that denies access is not the
+    /// cluster's key, whose policy allows this call.</returns>
     private async Task<string?> DescriptionAsync(string id)
     {
         try

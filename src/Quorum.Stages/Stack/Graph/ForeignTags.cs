@@ -15,7 +15,8 @@ internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
     public bool IsForeign(string pattern) => !_ownKeys.Any(key => TagRules.Covers(pattern, key));
 
     /// <summary>
-    /// Returns the tag keys that the next update ignores. A foreign key stays ignored even after it is removed from ignoreTags.
+    /// Returns the tag keys that the next update ignores. The key of a tag added outside Quorum stays ignored even if the user removes it
+    /// from ignoreTags.
     /// </summary>
     /// <param name="noticed">The foreign tag keys found since the last update.</param>
     public string[] Ignored(params IEnumerable<string> noticed) =>

@@ -5,8 +5,9 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Preserves two properties of the slots' Auto Scaling groups during an update by copying them into the settings: the purchase option (Spot
-/// or On-Demand) of a group that has an instance, and the target groups that the team has attached.
+/// Copies two current properties of each slot's Auto Scaling group into the settings, so that a stack update does not change them. One is
+/// the purchase option (Spot or On-Demand), if the group has an instance. The other is the list of target groups that the team has
+/// attached.
 /// </summary>
 internal static class KeptGroups
 {

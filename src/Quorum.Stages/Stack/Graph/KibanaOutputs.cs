@@ -19,7 +19,7 @@ internal sealed record KibanaOutputs(string ExecutionRoleArn, string SecurityGro
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? TeamsTargetGroup { get; init; }
 
-    /// <summary>Null if the task has the smallest size.</summary>
+    /// <summary>The memory of Kibana's Fargate task, or null for the smallest size.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MemoryGiB { get; init; }
 

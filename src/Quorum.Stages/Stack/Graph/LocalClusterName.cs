@@ -22,7 +22,7 @@ public static class LocalClusterName
         throw new StageException(
             $"The profile {settings.Profile} has the cluster {present}, not {wanted}. "
                 + "Each local cluster needs its own profile.",
-            $$"""to run both: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
+            $$"""to run both clusters, create a profile: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
                 + $"\nthen: {Advice.Deploy.With("--profile", profile)}"
                 + $"\nor, if you mean {present}: {Advice.Again.With("--cluster-name", present)}");
     }

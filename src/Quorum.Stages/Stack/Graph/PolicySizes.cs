@@ -22,7 +22,9 @@ internal static partial class PolicySizes
         new("aws:sns/topic:Topic", "policy", 30_720, "a topic's policy"),
     ];
 
-    /// <summary>The lengths of real AWS ids, which are longer than the placeholder ids in an exported graph.</summary>
+    /// <summary>
+    /// The lengths of real AWS ids. Policies are measured before deployment, when they still contain shorter placeholder ids.
+    /// </summary>
     private static readonly Dictionary<string, int> IdLengths = new()
     {
         ["aws:ec2/vpc:Vpc"] = "vpc-0123456789abcdef0".Length,

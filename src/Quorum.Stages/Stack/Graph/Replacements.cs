@@ -3,8 +3,8 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Detects from two graphs whether a change forces AWS to replace a resource. This covers only the types that <see cref="DriftGuard"/>
-/// guards, because only Pulumi's provider has this information for every input.
+/// Compares a resource's old and new inputs to predict whether it must be replaced. This covers only the resource types whose replacement
+/// <see cref="DriftGuard"/> blocks. Only Pulumi's provider has the rules for all types.
 /// </summary>
 internal static class Replacements
 {
@@ -23,8 +23,8 @@ internal static class Replacements
     };
 
     /// <summary>
-    /// Returns true if a changed input forces a replacement. An input that is no longer set, such as a volume's key, keeps its value and
-    /// forces nothing. The exception is an IAM path, which reverts to "/".
+    /// Returns true if a changed input forces the resource to be replaced. Removing an input, such as a volume's KMS key, does not: AWS
+    /// keeps the current value. The exception is an IAM path, which reverts to "/" when removed.
     /// </summary>
     /// <param name="changed">The names of the inputs that differ.</param>
     public static bool AreForced(GraphResource wanted, IEnumerable<string> changed) =>
@@ -32,8 +32,9 @@ internal static class Replacements
             .Any(input => input == "path" || wanted.Input(input) is not null);
 
     /// <summary>
-    /// Returns true if a subnet change replaces a network load balancer. The provider updates the subnets in place only when their number
-    /// grows. This is separate from <see cref="AreForced"/>, because ProvisionInfra removes an old zone's subnet without the provider.
+    /// Returns true if Pulumi's provider would replace a network load balancer to change its subnets. It does so unless the number of
+    /// subnets grows. <see cref="AreForced"/> omits this rule, because ProvisionInfra avoids the replacement by detaching an old zone's
+    /// subnet directly in AWS.
     /// </summary>
     public static bool IsBalancerReplaced(GraphResource? present, GraphResource? wanted)
     {

@@ -26,7 +26,7 @@ public sealed record ResourceGraph(
         catch (JsonException error)
         {
             throw new StageException(
-                $"The resource graph cannot be read: {error.Message}",
+                $"The stack's saved resource graph cannot be read: {error.Message}",
                 "if the graph comes from --since, omit that option\n"
                     + "otherwise revert to the settings of the last deployment, "
                     + "because without the graph Quorum cannot prevent the removal of a slot\n"

@@ -18,8 +18,8 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
     public long Rate => CopyRate.For((long)MiB << 20);
 
     /// <summary>
-    /// The bandwidth setting for the node, or null if Elasticsearch's default rate is at least as high. A slot without this setting is not
-    /// restarted when its volume changes.
+    /// The node's recovery bandwidth setting, or null if Elasticsearch's default rate is at least as high. While the setting stays null, a
+    /// change of the volume's throughput does not restart the node.
     /// </summary>
     public string? Setting => Rate > CopyRate.Default ? $"{MiB}mb" : null;
 

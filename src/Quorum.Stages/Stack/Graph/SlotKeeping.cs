@@ -12,7 +12,7 @@ namespace Quorum.Provisioning;
 /// <summary>The slots and volumes that the stack no longer has to keep.</summary>
 public sealed record Released
 {
-    /// <summary>The leaving slots that hold no more shards. All their resources except the volumes are removed.</summary>
+    /// <summary>The slots that are being removed and no longer hold shards. All their resources except the volumes are deleted.</summary>
     public IReadOnlyCollection<string> Slots { get; init; } = [];
 
     /// <summary>
@@ -43,7 +43,7 @@ public static class SlotKeeping
         var undeclared = Undeclared(declared, present, [.. present.Slots, .. present.KeptVolumes]);
         if (!undeclared.Any()) return Keep(declared, present, released);
 
-        // The outputs of an older stack have no sizes, and a volume may have been changed or deleted by hand.
+        // Read the volumes from EC2: an older stack's outputs have no volume sizes, and a volume may have been changed or deleted manually.
         var volumes = await VolumesBySlotAsync(ec2, present.ClusterName, cancellation);
         var measured = present with
         {
@@ -104,7 +104,7 @@ public static class SlotKeeping
         if (declared + leaving <= SlotSet.MaxSlots) return;
 
         throw new StageException(
-            $"Nothing was changed. {declared} declared and {leaving} leaving slots would run at the same time, "
+            $"Nothing was changed. During this change, {declared} declared and {leaving} leaving slots would run at the same time, "
                 + $"but a cluster can have at most {SlotSet.MaxSlots} slots.",
             "make the change in several steps, with fewer new slots in each");
     }
@@ -118,7 +118,8 @@ public static class SlotKeeping
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // A slot cannot be kept if its zone will have no subnet, which can happen in an existing VPC. The drift guard stops such a plan.
+    // A slot cannot be kept if its zone will have no subnet, which can happen in an existing VPC. The plan then deletes the slot, and
+    // DriftGuard refuses that plan.
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item

@@ -18,8 +18,8 @@ internal static class StackSlots
         stack.OfType(AwsTypes.EcsCluster).Any() && Of(stack) is { Slots.Count: > 0 } cluster ? cluster : null;
 
     /// <summary>
-    /// Returns the corrected outputs. A slot exists only if it is in the outputs and has an Auto Scaling group. The volumes of all other
-    /// slots are listed as kept volumes.
+    /// Returns the stack's outputs, corrected to match its resources. A slot counts as existing only if it is in the outputs and has an
+    /// Auto Scaling group. The volume of any other slot is listed as left over from a removed slot.
     /// </summary>
     /// <returns>Null if the stack has no slots and no slot volumes.</returns>
     public static InfraOutputs? Of(ResourceGraph stack)

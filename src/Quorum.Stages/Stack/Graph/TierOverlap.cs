@@ -5,8 +5,8 @@ using Quorum.Infra.Config;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Warns about slots whose generic data role would keep shards from moving to a colder tier. This checks the checkout's settings, so Status
-/// and the smoke test do not run it.
+/// Warns about slots whose generic data role would keep shards from moving to a colder tier. Status and the smoke test omit this warning,
+/// because it concerns the settings in the checkout, not the running cluster.
 /// </summary>
 internal static class TierOverlap
 {

@@ -32,7 +32,9 @@ public static class AmiLock
         return infra with { AmiId = pin.Ami, BastionAmiId = pinsBastion ? pin.BastionAmi ?? "" : infra.BastionAmiId };
     }
 
-    /// <summary>Switches the default bastion to the architecture of the custom AMI, because the account may allow no other AMI.</summary>
+    /// <summary>
+    /// Gives the default bastion an instance type that can run the slots' custom AMI, because the account may allow no other AMI.
+    /// </summary>
     private static InfraConfig WithBastionOnTheSameAmi(InfraConfig infra)
     {
         var isTheUsual = infra.BastionAmiId == "" && infra.BastionInstanceType == InfraConfig.Defaults.BastionInstanceType;

@@ -10,7 +10,7 @@ namespace Quorum.Smoke;
 /// <summary>Everything that the checks need, read once per attempt.</summary>
 public sealed record SmokeObservation
 {
-    /// <summary>The maximum number of unassigned replicas to explain, because each explanation costs one request.</summary>
+    /// <summary>The maximum number of unassigned replicas to look up in the allocation explain API, which takes one request each.</summary>
     private const int MostExplained = 30;
 
     public required DateTimeOffset At { get; init; }
@@ -176,8 +176,8 @@ public sealed record SmokeObservation
     }
 
     /// <summary>
-    /// Records a 401 from a single node as a finding about that node. A wrong password is still detected, because the cluster-wide requests
-    /// then throw.
+    /// Reports a 401 from a single node as a problem of that node, instead of throwing. This does not hide a wrong password, which also
+    /// makes the cluster-wide requests throw.
     /// </summary>
     private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
     {
@@ -215,8 +215,8 @@ public sealed record SmokeObservation
         var queued = new HashSet<string>();
         foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
         {
-            // If all explained replicas are queued, assume that the rest are too. An unallocatable replica is detected once the queue is
-            // shorter.
+            // Only the first replicas are checked with the allocation explain API. If they are all queued, assume that the rest are too. A
+            // later check detects any unallocatable replica once the queue is shorter.
             if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
             queued.Add(copy.ShardName);
@@ -250,7 +250,8 @@ public sealed record SmokeObservation
     private static async Task<IReadOnlyList<SnapshotInfo>> SnapshotsAsync(
         ElasticsearchClient client, Dictionary<string, string> unread, CancellationToken cancellation)
     {
-        // List Quorum's repository before checking that it exists, because concurrent requests share one RunCommand on the bastion.
+        // Request the snapshots of Quorum's repository without waiting to learn whether it exists. This saves a round trip, because
+        // concurrent requests share one SSM RunCommand on the bastion.
         var ofQuorums = RecentAsync(RepositoryGoal.DefaultName);
         var all = new List<SnapshotInfo>();
 
