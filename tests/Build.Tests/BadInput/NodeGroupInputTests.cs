@@ -30,7 +30,10 @@ public sealed class NodeGroupInputTests
             """));
 
         Assert.Equal(
-            ["hot.Roles=injest", "hot.VolumeSize=1TB", "no master in us-east-1c", "no slot for data_content", "frozen.Roles=data_frozen"],
+            [
+                "hot.Roles=injest", "hot.VolumeSize=1TB", "(groups with no master in us-east-1c)",
+                "(groups with no slot for data_content)", "frozen.Roles=data_frozen",
+            ],
             problems.Select(problem => problem.Value));
         Assert.All(problems, problem => Assert.Equal(new(Given.FileName, 2), problem.Place));
     }

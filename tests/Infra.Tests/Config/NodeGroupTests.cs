@@ -34,7 +34,7 @@ public sealed class NodeGroupTests
 
     [Theory]
     [InlineData("hot", "hot: expected a JSON object")]
-    [InlineData("{'data':{},'data':{}}", "data: is given twice")]
+    [InlineData("{'data':{},'data':{}}", "data: this key is given twice")]
     [InlineData("{'data':{},'hot':3}", "hot=3: expected an object")]
     [InlineData("{'data':{},'hot':{}}", "hot.Roles: must be set")]
     [InlineData("{'data':{},'a-name-of-21-letters1':{'Roles':'ml'}}", "up to 20")]
@@ -54,17 +54,17 @@ public sealed class NodeGroupTests
     [InlineData("{'data':{'LoadBalancer':false}}", "too few slots behind the load balancer")]
     [InlineData("{'data':{},'master':{'Count':2}}", "no master in eu-west-1c")]
     [InlineData("{'data':{},'master':{'Count':4}}", "2 of 4 masters in eu-west-1a")]
-    [InlineData("{'data':{},'master':{'PerZone':8}}", "24 masters: expected at most 21")]
+    [InlineData("{'data':{},'master':{'PerZone':8}}", "24 masters): expected at most 21")]
     [InlineData("{'data':{},'master':{'Roles':'master voting_only'}}", "too many voting_only")]
     [InlineData("{'hot':{'Roles':'master data_hot'}}", "no slot for data_content")]
     [InlineData("{'hot':{'Roles':'master data_hot data_content'},'warm':{'Roles':'data_warm','Count':1}}", "data_warm in one zone")]
-    [InlineData("{'data':{'Count':118},'master':{}}", "121 slots: expected at most 120")]
+    [InlineData("{'data':{'Count':118},'master':{}}", "121 slots): expected at most 120")]
     public void Validate_OneMistake_IsOneLine(string groups, string said) =>
         Assert.Contains(said, $"{Assert.Single((Configs.Small with { NodeGroups = groups.Replace('\'', '"') }).Validate())}");
 
     [Fact]
     public void Validate_DedicatedMastersWithoutTheirGroup_IsRefused() =>
-        Assert.Equal("no group named master", Assert.Single((Configs.Full with { NodeGroups = """{"data":{}}""" }).Validate()).Value);
+        Assert.Equal("(no group named master)", Assert.Single((Configs.Full with { NodeGroups = """{"data":{}}""" }).Validate()).Value);
 
     [Fact]
     public void Validate_DamagedText_RefusesItOrGivesAWorkingCluster()

@@ -53,7 +53,8 @@ public sealed class OneViewTests
         var cluster = new ObedientCluster(Make.Goal(3, 1), seen => OnlyTheFirstIsIn(seen, "uuid-1")) { Follows = follows };
         var result = cluster.Roll(Make.Quick);
         Assert.Equal(areStopped, cluster.Told.Any(call => call.StartsWith("stop", StringComparison.Ordinal)));
-        Assert.Equal(!areStopped, result.Reason == "es-b1 seemed to have left the cluster, but reports being a member");
+        Assert.Equal(
+            !areStopped, result.Reason == "es-b1 seemed to have left the cluster, but the node itself reports that it is still a member");
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class PlannerTests
         var plan = Planner.PlanRoll(stopped, same, Policy.Default);
         Assert.Equal(("start", "es-a2"), (Assert.Single(plan.Steps).What, plan.Steps[0].Slots.Single()));
         Assert.StartsWith(
-            "  1. start es-a2\n     why: stopped (the desired count is 0 and no task runs)",
+            "  1. start es-a2\n     why: the slot is stopped (the desired count is 0 and no task runs)",
             plan.ToString(),
             StringComparison.Ordinal);
         Assert.Null(plan.Forecast);

@@ -78,7 +78,7 @@ public sealed class RollDriverTests
                 + "keep the shard copies on es-b1 from being rebuilt elsewhere (restart records); unlock => Halted no-effect"),
         ["the machine stood still"] = (One, Calm, Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(31)),
             "lock; ready; note es-b1; flush; mark n1; beat; trouble: "
-                + "the cluster was last checked 31 s ago, so the roll checks it again first; "
+                + "the cluster was last checked 31 s ago, so the roll checks it again before making a change; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 32 s; note Completed 1 done in 32 s; unlock => "
                 + "Completed"),
         ["lock held by somebody alive"] = (One, Calm, At("lock", LostLock),
@@ -97,7 +97,8 @@ public sealed class RollDriverTests
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 0 s; note Completed "
                 + "1 done in 0 s; unlock; trouble: no right => Completed"),
         ["record unread"] = (One, Impatient, At("read the record", Throttled),
-            "lock; trouble: throttled; wait 0.5 s; trouble: throttled; wait 0.5 s; unlock => the roll's record cannot be read: "
+            "lock; trouble: throttled; wait 0.5 s; trouble: throttled; wait 0.5 s; "
+                + "unlock => the roll's saved progress cannot be read from SSM: "
                 + "throttled"),
         ["record unread once"] = (One, Impatient, Once("read the record", Throttled), $"lock; trouble: throttled; wait 0.5 s; {Rolled}"),
         ["record refused"] = (One, Calm, At("note", Refused), "lock; ready; note es-b1; unlock => Halted call-refused"),
@@ -113,7 +114,7 @@ public sealed class RollDriverTests
                 + "unmark n1; note 1 done in 0 s; note Completed 1 done in 0 s; unlock => Completed"),
         ["lock asked for too long"] = (One, Calm, Once("beat", c => c.Now += TimeSpan.FromSeconds(50)),
             "lock; ready; note es-b1; flush; mark n1; beat 2 times; trouble: "
-                + "the cluster was last checked 50 s ago, so the roll checks it again first; "
+                + "the cluster was last checked 50 s ago, so the roll checks it again before making a change; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 51 s; note Completed 1 done in 51 "
                 + "s; unlock => Completed"),
         ["mark throttled once"] = (One, Calm, Once("mark", Throttled),
@@ -159,7 +160,8 @@ public sealed class RollDriverTests
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
                 + "every node of the cluster runs a newer version and refuses it: the rollback cannot finish; unlock => Halted old-among-new"),
-        ["record read refused"] = (One, Calm, At("read the record", Refused), "lock; unlock => the roll's record cannot be read: no right"),
+        ["record read refused"] = (One, Calm, At("read the record", Refused),
+            "lock; unlock => the roll's saved progress cannot be read from SSM: no right"),
         ["ECS unread once, and it does not start"] = (One, Calm, Once("read ECS", Throttled) + At("read ECS", DoesNotStart),
             "lock; wait 0.5 s; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; beat; note back; note back es-b1; "
                 + "beat; stop es-b1; start es-b1; unmark n1; note back 1 done in 0 s; note RolledBack back 1 done in 0 s es-b1 did not "
@@ -212,13 +214,13 @@ public sealed class RollDriverTests
         ["the machine stood still before the instance ended"] = (Refresh, Calm,
             Once("decide Replace", c => c.Now += TimeSpan.FromSeconds(31)),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; trouble: "
-                + "the cluster was last checked 31 s ago, so the roll checks it again first; "
+                + "the cluster was last checked 31 s ago, so the roll checks it again before making a change; "
                 + "wait 0.5 s; beat; note es-b1; end es-b1-0; start es-b1; unmark n1; note 1 done "
                 + "in 32 s; note Completed 1 done in 32 s; unlock => Completed"),
         ["the machine stood still for half the life of a lock"] = (One, ShortLock,
             Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(16)),
             "lock; ready; note es-b1; flush; mark n1; beat; trouble: "
-                + "the cluster was last checked 16 s ago, so the roll checks it again first; "
+                + "the cluster was last checked 16 s ago, so the roll checks it again before making a change; "
                 + "wait 0.5 s; beat; stop es-b1; start es-b1; unmark n1; note 1 done in 17 s; note Completed 1 done in 17 s; unlock => "
                 + "Completed"),
         ["a snapshot begins while it gets ready"] = (One, Impatient, At("ready", Snapshot(1)),

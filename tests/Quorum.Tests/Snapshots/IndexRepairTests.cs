@@ -168,7 +168,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
 
         var refused = await Assert.ThrowsAsync<StageException>(() => ContinueAsync("blocked copy"));
 
-        Assert.Contains("differs from its verified copy", refused.Message);
+        Assert.Contains("differs from the temporary copy", refused.Message);
         Assert.Empty(_changes);
     }
 

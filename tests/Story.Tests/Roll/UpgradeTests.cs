@@ -85,7 +85,7 @@ public sealed class UpgradeTests : LabScenario
             await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Lab.WipeAsync(slot, Recovery.CancelsAt(slot, "emptied")));
             var wiped = await Lab.WipeAsync(slot);
 
-            Assert.Contains("joined with 8.16.4", wiped.Outcome.Summary);
+            Assert.Contains("joined with Elasticsearch 8.16.4", wiped.Outcome.Summary);
             Assert.DoesNotContain(await (await Lab.ClientAsync()).NodesAsync(default), node => node.Id == former);
             Assert.Equal(Others(running), Others(await Lab.TasksAsync()));
             Assert.Equal((HealthStatus.Green, kept), ((await Lab.StatusAsync()).Health, await Lab.DigestAsync("kept")));

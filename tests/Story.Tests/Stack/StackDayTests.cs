@@ -288,7 +288,7 @@ public sealed class EmbeddedDayTests : StackDays
         await FailsAsync(
             Provision,
             "The AWS name of smoke-document is already in use in this account. "
-                + "The existing resource is not adopted, because it does not have the tag quorum:cluster=quorum-test");
+                + "The existing resource is not adopted into the stack, because it does not have the tag quorum:cluster=quorum-test");
         Assert.DoesNotContain(document.Name, (await Lab.MustAsync("Destroy --dry-run")).Output);
         document.Inputs["tags"]!["quorum:cluster"] = Lab.ClusterName;
         Assert.Contains("smoke-document: adopted", (await Lab.MustAsync(Provision)).Output);

@@ -31,7 +31,7 @@ public sealed class InstanceTasks(IAmazonECS ecs, string cluster, IClock clock)
 
     private readonly EcsClusterReader _cluster = new(ecs, cluster);
 
-    /// <summary>The text that follows "waiting for" in the progress output.</summary>
+    /// <summary>Completes "waiting for".</summary>
     internal string What { get; init; } = "tasks on the slots' instances";
 
     /// <param name="revision">ARN of a task definition whose container ends by itself.</param>
@@ -61,7 +61,7 @@ public sealed class InstanceTasks(IAmazonECS ecs, string cluster, IClock clock)
         var container = task.Containers[0];
         if (container.ExitCode == 0) return new(task.ContainerInstanceArn, InstanceTaskEnd.Done);
         if (!HasStopped(task)) return new(task.ContainerInstanceArn, InstanceTaskEnd.Failed, $"not done after {Durations.Text(limit)}");
-        // A task that stopped because its instance went away has no exit code.
+        // An instance that goes takes its tasks along, and those have no exit code.
         var failed = container.ExitCode is not null || task.StopCode == TaskStopCode.TaskFailedToStart;
         return new(
             task.ContainerInstanceArn, failed ? InstanceTaskEnd.Failed : InstanceTaskEnd.NotTaken,

@@ -116,8 +116,8 @@ public sealed class ScanGate(IAmazonECR ecr, IClock clock, IReadOnlyList<ScanExc
                     + string.Concat(ends[finding.Name].Select(end => $" (its exception expired on {end:yyyy-MM-dd})")));
             throw new StageException(
                 string.Join(
-                Environment.NewLine,
-                [$"The deployment is blocked by {Words.Count(blocking.Count, "scan finding")} in {repository}:", .. shown]),
+                    Environment.NewLine,
+                    [$"The deployment is blocked by {Words.Count(blocking.Count, "scan finding")} in {repository}:", .. shown]),
                 $"Use a base image without these findings ({Advice.To("PinBaseImage")}), or add an exception for each finding, "
                     + $"with an expiry date and a reason, in images/{Product}/{ScanException.FileName}.");
         }
