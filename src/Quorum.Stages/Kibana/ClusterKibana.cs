@@ -245,7 +245,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             throw new StageException(
                 $"Kibana {version} was not started: its saved object migration would never finish, "
                     + $"because {Allocation} is {allocation}.",
-                $"clear the setting as shown by {Advice.Status}; then run {Advice.Again}");
+                $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
     }
 
     private async Task<KibanaSecrets> SecretsAsync(CancellationToken cancellation)

@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Kibana;
 using Quorum.Rollout;
+using Quorum.Running;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
 using Quorum.Snapshots.Restore;
@@ -115,7 +116,7 @@ internal sealed class StateRestore(RestoreSession session)
         if (needsShards && settings.Given(Allocation) == "none")
             throw new StageException(
                 $"Nothing was changed: {Allocation} is none, so no restored shard would start.",
-                $"clear the setting as shown by {Advice.Status}; then run {Advice.Again}");
+                $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);
         if (losesKibanasToken && session.Cluster.Kibana is not null && session.Client.UsesRunCommand)

@@ -114,6 +114,18 @@ public sealed class RestoreMishapTests : LabScenario
     }
 
     [Fact]
+    public async Task Restore_OfAFeatureWhileAllocationIsOff_PrintsTheCommandThatTurnsItOn()
+    {
+        await Lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"none"}}""");
+
+        var refused = await Lab.RunAsync("RestoreData --restore-features security");
+
+        var commands = PrintedAdvice.First(refused.Output)!.Commands;
+        await Lab.MustAsync($"{commands[0]} --confirm {Lab.ClusterName}");
+        await Lab.MustAsync(commands[1]);
+    }
+
+    [Fact]
     public async Task Copy_BesideAnOriginalThatLacksOnlyReplicas_IsComparedWithIt()
     {
         await Lab.SendAsync("PUT", "/books/_settings", """{"index.number_of_replicas":3}""");
