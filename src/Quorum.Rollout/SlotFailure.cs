@@ -86,7 +86,8 @@ internal static partial class SlotFailure
         const string second = "restored";
         var name = view.NameOf(slot);
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
-        var onlyThere = !view.ClusterRead ? "the cluster cannot be read, and perhaps a shard" : lost is null ? null : $"shard {lost}";
+        var onlyThere = !view.ClusterRead ? "the cluster cannot be read, so it is possible that a shard"
+            : lost is null ? null : $"shard {lost}";
         return string.Join(
             Environment.NewLine,
             $"(1) fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; {name} is "

@@ -4,9 +4,8 @@ using static Quorum.Foundation.Words;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Checks whether the slots of a layout can hold the shards. It follows Elasticsearch's rules: one copy of a shard on a
-/// node, an even share of its copies in a zone, the filters and limits that people have set, and no disk above the low
-/// watermark. It checks only the tiers that lose a slot.
+/// Checks whether each tier that loses a slot can still hold its shards. It applies Elasticsearch's allocation rules: one copy of a shard
+/// per node, zone awareness, allocation filters, shard limits and the low disk watermark.
 /// </summary>
 /// <param name="emptied">A slot that is being drained: it still has its roles, but may hold no shards.</param>
 internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSet emptied)
@@ -45,7 +44,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         return findings;
     }
 
-    /// <summary>Groups the tiers by their slots, because tiers on the same slots share their disks.</summary>
+    /// <summary>Combines tiers that use the same slots into one pool, because those tiers share the same disks.</summary>
     private List<Pool> Pools()
     {
         var closed = emptied | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
@@ -99,7 +98,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     }
 
     /// <summary>Finds shard copies that must move but are blocked by an allocation setting, although their tier has enough nodes.</summary>
-    /// <param name="open">The part of the pool that the cluster's filter admits.</param>
+    /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
     private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
     {
         var moving = pool.Shards
@@ -107,7 +106,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
             .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
             .Where(index => Places(pool, Copies(index)) >= Copies(index));
 
-        // Indices with the same obstacle, such as those from one template, share one finding.
+        // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
         return from index in moving
                let obstacle = FindObstacle(index, Admitted(open, index.First().Filter))
                where obstacle is not null
@@ -220,8 +219,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
 
     /// <summary>
-    /// Returns how many copies of one shard these slots of a zone may hold. A zone that the cluster is leaving still
-    /// counts.
+    /// Returns how many copies of one shard zone awareness allows on these slots, which are all in one zone. The number of zones includes
+    /// any zone that is being removed.
     /// </summary>
     private int InZone(SlotSet slots, int copies)
     {

@@ -5,7 +5,7 @@ public sealed class Shape
 {
     private readonly IReadOnlyDictionary<string, long> _diskBytes;
 
-    /// <param name="leaving">Slots that exist and are no longer declared. They never get another revision.</param>
+    /// <param name="leaving">Slots that exist but are no longer declared. Their task definitions are never updated again.</param>
     /// <param name="diskBytes">The size of each slot's volume, by the slot's name.</param>
     public Shape(Goal declared, IEnumerable<RollSlot> leaving, IReadOnlyDictionary<string, long> diskBytes)
     {
@@ -19,9 +19,7 @@ public sealed class Shape
 
     public Goal Declared { get; }
 
-    /// <summary>
-    /// Holds the declared and the leaving slots. Every slot index of a reshaping refers to this order.
-    /// </summary>
+    /// <summary>Lists the declared slots and the slots being removed. A slot's number is its position in this list.</summary>
     public Goal Goal { get; }
 
     public SlotSet Leaving { get; }

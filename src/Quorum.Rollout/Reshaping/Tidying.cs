@@ -1,21 +1,21 @@
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Removes Quorum's filters, shutdown records and voting exclusions when their slot is done, the declaration has changed, or the change
-/// cannot finish.
+/// Removes the allocation filters, shutdown records and voting exclusions that Quorum set to remove or change a slot. This happens when the
+/// slot's change is complete, is no longer declared, or cannot finish.
 /// </summary>
 internal static class Tidying
 {
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
     {
-        // No exclusion is kept before the first roll of a run, because that roll waits until every master may vote.
+        // Clear Quorum's voting exclusions before a run's first roll, because that roll would wait until no master is excluded.
         var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
         return Keep(view, Draining(view), excluded);
     }
 
     /// <summary>
-    /// Cleans up after a halt. A drain stays in effect, because hours of copying would otherwise be undone. The drain is cancelled only if
-    /// it cannot finish, or if the cluster lacks shard copies and may need the drained slots for them.
+    /// Cleans up after a halt. Slots normally keep draining, because cancelling would undo hours of shard relocation. Draining is cancelled
+    /// only if it cannot finish, or if unassigned shard copies may need those slots.
     /// </summary>
     public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
     {
@@ -32,8 +32,8 @@ internal static class Tidying
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
-    /// Removes Quorum's filters, shutdown records and exclusions from all but the given slots. A node that is stopping always keeps them,
-    /// because it must not receive a shard or a vote.
+    /// Removes Quorum's allocation filters, shutdown records and voting exclusions, except for the given slots. A node that is stopping
+    /// also keeps them, so that it receives no shards and does not become a voter again.
     /// </summary>
     private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
     {

@@ -67,7 +67,7 @@ internal static class ClusterRules
         if (cluster.Allocation != AllocationEnable.All && !view.AllocationIsOurs)
         {
             return new(
-                $"cluster.routing.allocation.enable is {Setting(cluster.Allocation)}, and this pipeline did not set it",
+                $"cluster.routing.allocation.enable is {Setting(cluster.Allocation)}, and Quorum did not set it",
                 "if nobody needs the setting, reset it: PUT /_cluster/settings "
                     + """{"persistent":{"cluster.routing.allocation.enable":null},"""
                     + "\"transient\":{\"cluster.routing.allocation.enable\":null}}");
@@ -75,7 +75,7 @@ internal static class ClusterRules
         if (BeingEmptied(view) is { IsEmpty: false } emptied)
         {
             return new(
-                $"shards could not return to {view.Goal.Names(emptied)} after a restart, because of {cluster.Filter}",
+                $"shards would be unable to return to {view.Goal.Names(emptied)} after a restart, because of the filter {cluster.Filter}",
                 $"wait until the shards have moved away, or set the filter to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
         }
         if (!cluster.VotingExclusions.IsEmpty)

@@ -85,7 +85,8 @@ internal static class CopyRules
             return new(
                 $"shard {shard} would have {Count(left, "started copy", "started copies")} during the restart, but its index requires "
                     + $"{shard.WaitForActive} for each write",
-                $$"""PUT /{{shard.Index}}/_settings {"index.write.wait_for_active_shards":"1"}; {{OrSkip("wait-for-active-shards")}}""");
+                $$"""require only one copy: PUT /{{shard.Index}}/_settings {"index.write.wait_for_active_shards":"1"}; """
+                    + $"{OrSkip("wait-for-active-shards")}");
         }
         return null;
     }

@@ -3,16 +3,19 @@ using Quorum.Foundation;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>
-/// Detects when the cluster cannot become green by itself. Waiting would then hide the cause for hours, and hold the lock that a restore
-/// needs.
+/// Detects when the cluster cannot become green by itself, so that the roll halts early. Otherwise the roll would wait for hours while it
+/// holds the cluster's lock, which blocks a restore.
 /// </summary>
 internal static class HopelessWait
 {
-    /// <summary>Returns a short grace period, because the master may not yet have found the shards on a node that just joined.</summary>
+    /// <summary>
+    /// Returns how long to wait before concluding that the cluster cannot become green. The master needs this time to find the shards on a
+    /// node that has just joined.
+    /// </summary>
     public static TimeSpan Patience(Policy policy) => policy.StaleReadWindow * 2;
 
-    /// <param name="awaited">What the roll would wait for.</param>
-    /// <returns>Null when waiting may help.</returns>
+    /// <param name="awaited">The condition that currently blocks the roll.</param>
+    /// <returns>The reason to halt, or null if the condition may clear by itself.</returns>
     public static Finding? InsteadOf(Finding? awaited, RollView view)
     {
         if (awaited?.Name != AllRules.Green.Name || !view.Away.IsEmpty || !view.Cluster.IsStill) return null;
@@ -33,7 +36,7 @@ internal static class HopelessWait
 
     private static Finding? CopiesWithoutAPlace(RollView view)
     {
-        // A rollback may restore the node attributes that a filter requires.
+        // Do not halt a rollback. It may restore the node attributes that an allocation filter requires, which lets the shards start.
         var isRollback = view.Record.Direction == RollDirection.Back || view.Policy.TakesBack;
         if (isRollback || view.Policy.SkipRules.Contains(PlacementRules.Name)) return null;
 

@@ -6,16 +6,16 @@ internal static class IlmWork
     private const string Shrunk = "shrink-", Downsampled = "downsample-", MergeClone = "fm-clone-";
 
     /// <summary>
-    /// Returns true while ILM is actively shrinking an index. The excluded steps move no shards and can last indefinitely. If a failed
-    /// shrink has left its index pinned to a node, <see cref="PlacementRules"/> detects that.
+    /// Returns true while ILM is actively shrinking an index. ILM steps that only wait, and failed shrinks, do not count: they move no
+    /// shards and can last indefinitely. <see cref="PlacementRules"/> detects an index that a failed shrink left pinned to a node.
     /// </summary>
     public static bool IsShrinking(string? action, string? step) => action == "shrink" && step is not (
         null or "complete" or "ERROR"
         or "check-not-write-index" or "wait-for-shard-history-leases" or "check-ts-end-time-passed" or "check-target-shards-count");
 
     /// <summary>
-    /// Returns true for the target index of a downsample and for the clone of a force merge. Such an index lacks replicas only temporarily,
-    /// while its source index still has replicas.
+    /// Returns true for an index that ILM is building for a downsample or a force merge. Such an index temporarily has no replicas, but its
+    /// data is still in the replicated source index.
     /// </summary>
     public static bool IsBeingBuilt(ClusterSnapshot cluster, string index)
     {
@@ -26,8 +26,8 @@ internal static class IlmWork
     }
 
     /// <summary>
-    /// Returns the source index of each shrink that is waiting for the upgrade, with the slots that may restart despite that shrink. A
-    /// shrink can be blocked this way because Elasticsearch copies no shard to an older node.
+    /// Finds the ILM shrinks that cannot finish until more nodes are upgraded, because Elasticsearch never copies a shard to an older node.
+    /// Returns each shrink's source index, with the slots that may restart without waiting for the shrink.
     /// </summary>
     public static Dictionary<string, SlotSet> AwaitedByShrinks(RollView view) => view.Cluster.Shrinking
         .Select(index => (index, Slots: AwaitedBy(view, index)))
@@ -53,7 +53,9 @@ internal static class IlmWork
 
     private static bool IsNamedAfter(string index, string source) => index.EndsWith($"-{source}", StringComparison.Ordinal);
 
-    /// <summary>A second downsample replaces the prefix of the first, such as <c>downsample-1h-</c>.</summary>
+    /// <summary>
+    /// Removes a prefix such as <c>downsample-1h-</c> from an index name. ILM replaces this prefix when it downsamples the index again.
+    /// </summary>
     private static string WithoutInterval(string index) =>
         index.StartsWith(Downsampled, StringComparison.Ordinal) ? index.Split('-', 3)[^1] : index;
 }

@@ -10,8 +10,8 @@ namespace Quorum.Rollout.Rules;
 internal sealed record ConstrainedIndex(string Index, string Why, string ResetRequest);
 
 /// <summary>
-/// Finds shard copies that would stay unassigned after a restart. Elasticsearch leaves a copy on a node that a setting forbids if no other
-/// node can take it. The cluster is green, but the copy cannot return once that node restarts.
+/// Finds shard copies that would stay unassigned after a restart. A copy that violates an allocation setting stays on its node if no other
+/// node can take it, so the cluster is green. After that node restarts, the setting prevents the copy from being assigned.
 /// </summary>
 internal static class PlacementRules
 {
@@ -38,13 +38,13 @@ internal static class PlacementRules
         };
     }
 
-    /// <summary>Returns true when the index's tier and filters admit the slot.</summary>
+    /// <summary>Returns true if the index's tier preference and allocation filters allow its shards on the slot.</summary>
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
     public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
-        ? $"check whether a shrink added the setting: GET /{cramped.Index}/_ilm/explain; if the shrink has failed, note the value, and "
-            + $"set it again before you retry the shrink. Unless a shrink is running, remove the setting: {cramped.ResetRequest}"
-        : $"when no shrink needs the setting any more, change it or reset it: {cramped.ResetRequest}";
+        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if the shrink has failed, note the setting's "
+            + $"value, which you must restore before a retry. Unless a shrink is running, remove the setting: {cramped.ResetRequest}"
+        : $"unless an ILM shrink still needs the setting, change it or reset it: {cramped.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
     public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
@@ -55,8 +55,8 @@ internal static class PlacementRules
     public static ConstrainedIndex? FindLacking(RollView view) =>
         Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
-    /// <param name="matters">Selects the indices to check. It receives an index's shards and the slots that its settings exclude or that
-    /// exceed its limit.</param>
+    /// <param name="matters">Returns whether to check an index. Its arguments are the index's shards, and the slots on which those shards
+    /// would violate an allocation setting.</param>
     private static ConstrainedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
     {
         if (!view.Cluster.Shards.Any(HasPlacement)) return null;
@@ -137,7 +137,7 @@ internal static class PlacementRules
         return null;
     }
 
-    /// <summary>Elasticsearch uses the first of an index's tiers that has a node.</summary>
+    /// <summary>Returns the slots of the index's tier, which is the first tier in its tier preference that has a node.</summary>
     private static SlotSet InTier(RollView view, ShardView shard)
     {
         foreach (var tier in shard.Tiers)
@@ -149,7 +149,10 @@ internal static class PlacementRules
         return shard.Tiers.IsEmpty ? view.Goal.Data : SlotSet.Empty;
     }
 
-    /// <summary>Returns both the current and the planned roles of the slot, so that a role change does not block the roll.</summary>
+    /// <summary>
+    /// Returns the slot's current and planned roles combined. A slot that is changing tier then counts for both tiers, and does not block
+    /// the roll.
+    /// </summary>
     private static SlotRoles RolesOf(RollView view, int slot) =>
         (view.Goal.Slots[slot].Roles | (view.Cluster.Nodes[slot]?.Roles ?? SlotRoles.None)).Duties();
 
@@ -163,7 +166,7 @@ internal static class PlacementRules
     private static IEnumerable<SlotSet> Zones(RollView view, SlotSet slots) =>
         Enumerable.Range(0, view.Goal.Zones.Length).Select(zone => view.Goal.InZone(zone) & slots);
 
-    /// <summary>A zone takes no more than its even share of a shard's copies.</summary>
+    /// <summary>Returns how many copies of a shard a zone can hold, given that zone awareness spreads the copies evenly.</summary>
     private static int InZone(RollView view, SlotSet zone, int copies) =>
         Math.Min(zone.Count, (int)Math.Ceiling((double)copies / view.Goal.Zones.Length));
 

@@ -5,8 +5,8 @@ using static Quorum.Rollout.Rules.RuleAdvice;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>
-/// Checks that restarted slots can still hold the shards that they held before. Cluster health hides this problem at first, because the
-/// shards move to nodes that have not restarted yet.
+/// Checks that restarted slots can still hold the shards that they held before. If a slot cannot, the cluster still turns green at first,
+/// because the shards move to nodes that have not restarted yet.
 /// </summary>
 internal static class ShardRules
 {
@@ -23,10 +23,7 @@ internal static class ShardRules
         return unfit.IsEmpty ? view.WouldLose : CannotTake(view, unfit.First);
     }
 
-    /// <summary>
-    /// Returns the slots that cannot take a shard, because its copy failed there or because a filter no longer admits
-    /// them.
-    /// </summary>
+    /// <summary>Returns the slots on which a shard copy failed to start, or which no longer match a shard's allocation filter.</summary>
     public static SlotSet Unfit(RollView view)
     {
         if (view.Policy.SkipRules.Contains(Name)) return SlotSet.Empty;
@@ -39,15 +36,15 @@ internal static class ShardRules
     }
 
     /// <summary>
-    /// Returns the shards with a failed copy. It returns none when the green rule is skipped, because the person has
-    /// then accepted missing copies.
+    /// Returns the shards with a failed copy. Returns none with <c>--skip-rules green</c>, because the user has then accepted missing
+    /// copies.
     /// </summary>
     public static IEnumerable<ShardView> Failed(RollView view) =>
         view.Cluster.Health == HealthStatus.Green || view.Policy.SkipRules.Contains(AllRules.Green.Name)
             ? []
             : view.Cluster.Shards.Where(shard => shard.Failure is not null);
 
-    /// <summary>Returns the filters that let the slot hold its shards, each with one of those shards.</summary>
+    /// <summary>Returns the allocation filters of the slot's shards that the slot matches, with one example shard for each.</summary>
     public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Admitting(ClusterSnapshot cluster, int slot)
     {
         if (cluster.Nodes[slot] is not { } node) return [];
@@ -104,8 +101,8 @@ internal static class ShardRules
     }
 
     /// <summary>
-    /// Finds a shard that a slot could not hold with its next revision, so that the roll is refused before it touches a
-    /// slot.
+    /// Finds a shard whose allocation filter would not match its slot's new node attributes, so that the roll is refused before any slot
+    /// restarts.
     /// </summary>
     public static Obstacle? WouldLose(RollView view)
     {

@@ -10,7 +10,7 @@ internal static class TopologyRules
     private const int LeastMasters = 3, LeastZones = 2;
 
     private static readonly string BringVotersBack =
-        "bring the missing master-eligible slots back, or deploy three of them; then run again";
+        "bring the missing master-eligible slots back, or add master-eligible slots until there are three; then run again";
 
     private static readonly SlotRoles[] Tiers =
         [SlotRoles.Content, SlotRoles.Hot, SlotRoles.Warm, SlotRoles.Cold, SlotRoles.Frozen, SlotRoles.Data];

@@ -30,8 +30,8 @@ internal static class WorkRules
     }
 
     /// <summary>
-    /// Tracks which backup the roll is waiting for. The snapshots of two repositories can overlap indefinitely, so before each stop the
-    /// roll waits for only one backup and may interrupt the next.
+    /// Tracks which backup snapshot the roll is waiting for. With two repositories, there may never be a moment without a running snapshot.
+    /// Before each stop, the roll therefore waits for only one backup, and may interrupt the next backup.
     /// </summary>
     public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
     {
@@ -54,7 +54,7 @@ internal static class WorkRules
         return new($"ILM is shrinking {shard.Index}", $"wait for the shrink: GET /{shard.Index}/_ilm/explain; {OrSkip("no-ilm-shrink")}");
     }
 
-    /// <summary>Returns true when a stop of the set would leave a running snapshot without some of its shards.</summary>
+    /// <summary>Returns true if stopping these slots would leave a running snapshot without some of its shards.</summary>
     public static bool CutsASnapshot(ClusterSnapshot cluster, SlotSet set) =>
         cluster.SnapshotsInFlight > 0 && (cluster.Unsaved is not { } unsaved || !WithUnsavedPrimaries(cluster, unsaved, set).IsEmpty);
 

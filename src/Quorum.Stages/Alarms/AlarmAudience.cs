@@ -20,7 +20,8 @@ internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList
     public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
 
     /// <summary>
-    /// The addresses that get no alarms. Every mail has an unsubscribe link, and AWS notifies nobody else when it is used.
+    /// The configured addresses that receive no alarms. Quorum reports them because a recipient can unsubscribe without anyone else being
+    /// notified.
     /// </summary>
     public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
 

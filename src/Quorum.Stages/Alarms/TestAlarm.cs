@@ -77,8 +77,8 @@ internal sealed class TestAlarm(AwsClients aws, string name, IClock clock, Cance
     }
 
     /// <summary>
-    /// Returns the alarm's actions since this test raised it. Only CloudWatch's timestamps are compared, so a wrong local clock cannot make
-    /// an earlier test count.
+    /// Returns the alarm's actions since this test raised the alarm. Only CloudWatch's timestamps are compared, because a wrong local clock
+    /// could otherwise include the actions of an earlier test.
     /// </summary>
     private async Task<List<string>> ActionsSinceAsync(string reason)
     {

@@ -13,7 +13,7 @@ internal sealed record TestAlarmCommand : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>False, because the alarm resets by itself, so an interrupted run leaves nothing to finish.</summary>
+    /// <summary>An interrupted run is not recorded as unfinished, because the test alarm resets by itself.</summary>
     public override bool IsRecorded => false;
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -52,7 +52,7 @@ internal sealed record TestAlarmCommand : Command
             }
             catch (Exception unread) when (unread is RefusedPortException or TransientPortException)
             {
-                // A team's own topic may belong to another account.
+                // This is only a warning, because a team's own topic may be in another account, where Quorum cannot list subscribers.
                 reached.Add(topic);
                 warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {unread.Message}"));
             }

@@ -9,10 +9,10 @@ internal sealed class Growth
 {
     public const int Day = 24, LeastHours = 2 * Day, Week = 7 * Day;
 
-    /// <summary>The history is long enough to see a weekly cycle repeat.</summary>
+    /// <summary>How many hours of disk usage to read. This is enough to see a weekly pattern twice.</summary>
     public const int HistoryHours = 2 * Week + Day;
 
-    /// <summary>A change in disk usage counts as a one-off jump if it is more than this many median deviations from the median.</summary>
+    /// <summary>The outlier threshold, in median absolute deviations. A change in disk usage beyond it counts as a one-off jump.</summary>
     private const int UsualDistances = 5;
 
     /// <summary>If disk usage jumps more often than this in a week, the jumps count as normal growth.</summary>
@@ -36,7 +36,9 @@ internal sealed class Growth
     /// <summary>The growth in bytes a day.</summary>
     public double PerDay { get; }
 
-    /// <summary>True if a deletion undid most of the week's growth. The deletion may be periodic, but has not recurred yet.</summary>
+    /// <summary>
+    /// True if a deletion freed most of the week's growth in disk usage. The history does not show yet whether such deletions recur.
+    /// </summary>
     public bool MayShrinkAgain { get; }
 
     /// <param name="hours">The bytes in use in each hour up to now, the oldest first. NaN means not known.</param>
@@ -59,7 +61,8 @@ internal sealed class Growth
         if (now >= limit) return 0;
         if (PerDay <= 0) return double.PositiveInfinity;
 
-        // If a peak exceeds the current usage by more than the previous cycle's range, assume that its data was deleted permanently.
+        // Cap the expected peak at the current usage plus the previous cycle's swing (maximum minus minimum). A higher past peak is assumed
+        // to come from data that has since been deleted permanently.
         double[] before = [.. Cycle(1).Select(hour => hour.Bytes + hour.DaysAgo * PerDay)];
         var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
 
@@ -82,7 +85,7 @@ internal sealed class Growth
         var usual = WithoutSteps(rises);
         var rise = usual.Average();
 
-        // One jump in disk usage distorts the hourly comparisons for a full cycle.
+        // Each hour is compared with the same hour one cycle earlier, so one jump in usage produces a full cycle of outliers.
         var hasManySteps = rises.Length - usual.Length > MostSteps * _cycle;
         if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
 
@@ -94,7 +97,8 @@ internal sealed class Growth
     {
         var median = Median(rises);
 
-        // In a short history, one jump can distort most of the hourly comparisons, but not both the first and the last.
+        // In a short history, one jump in usage can inflate most growth samples, and therefore their median. It cannot inflate both the
+        // first and the last sample, so the smaller of these two is the baseline.
         if (_hours.Length < 2 * LeastHours)
         {
             var least = Math.Min(rises[0], rises[^1]);
@@ -106,7 +110,8 @@ internal sealed class Growth
     }
 
     /// <summary>
-    /// Returns the hourly usage of one cycle. Missing hours are filled from an earlier cycle, because they may hide the peak.
+    /// Returns the hourly disk usage of one cycle. Hours without data are filled from an earlier cycle, because the peak may have been in
+    /// one of those hours.
     /// </summary>
     /// <param name="back">0 is the last cycle, and 1 the one before it.</param>
     private IEnumerable<(double DaysAgo, double Bytes)> Cycle(int back) => Enumerable.Reverse(_hours)
@@ -117,8 +122,8 @@ internal sealed class Growth
         .Select(hour => ((double)hour.Ago / Day, hour.Bytes));
 
     /// <summary>
-    /// Returns the length of the usage cycle in hours. The default is a day. Another length is chosen only if it fits the data much better,
-    /// even after one jump in usage is ignored.
+    /// Returns the period, in hours, with which disk usage repeats. The default is a day. A longer period is chosen only if it fits the
+    /// data much better, and a single jump in usage does not explain the better fit.
     /// </summary>
     private int FindCycle()
     {
@@ -151,13 +156,13 @@ internal sealed class Growth
         var median = Median(rises);
         var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
 
-        // The added 1 hides differences of less than a byte, which come from rounding to whole bytes.
+        // Add one byte, so that rounding errors do not decide which cycle length fits best.
         return 1 + distances.Sum() / rises.Length;
     }
 
     /// <summary>
-    /// Measures the rise from the peak of the week's first half to that of its second half. This suits a sawtooth
-    /// without a steady cycle.
+    /// Estimates growth by comparing the peak disk usage in the two halves of the week. This works when usage rises and falls at irregular
+    /// intervals.
     /// </summary>
     private double RiseOfPeaks()
     {

@@ -54,14 +54,14 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
         return forecast with { Tier = tier };
     }
 
-    /// <param name="hour">The current hour. The sum leaves it out, because some slots have not reported yet.</param>
+    /// <param name="hour">The current hour. It is left out of the usage history, because some slots have not reported it yet.</param>
     private async Task<TierForecast> ForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
     {
         var bytes = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], Growth.HistoryHours);
         var present = tier.Disks.Select(disk => disk.Slot.Name);
         string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
 
-        // A slot with an old start-up script reports only percent. A slot that has just joined reports nothing.
+        // A slot may lack the bytes metric for two reasons: its old start-up script reports only a percentage, or it has just joined.
         var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
         if (old.Length > 0)
@@ -82,7 +82,8 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
     {
         if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
 
-        return $"this role may not call {SlotMetrics.Permission}; Quorum's roles get that permission when an administrator deploys";
+        return $"this role may not call {SlotMetrics.Permission}; "
+            + "Quorum's IAM roles get that permission the next time an administrator deploys the cluster";
     }
 
     private string Price(int gib)

@@ -10,8 +10,8 @@ internal sealed record RoomReport(IReadOnlyList<TierRoom> Tiers)
     public IEnumerable<KeyValuePair<string, string>> Facts => Tiers.Select(FactOf);
 
     /// <summary>
-    /// The text that <c>nightly-issue.sh</c> reads. It is empty when the forecasts are inconclusive, so that an open GitHub issue stays
-    /// open.
+    /// The text from which <c>nightly-issue.sh</c> opens or closes the GitHub issue about disk space. It is empty if the forecasts are
+    /// inconclusive, so that the script does not close the issue.
     /// </summary>
     public string ForTheIssue
     {
@@ -29,8 +29,8 @@ internal sealed record RoomReport(IReadOnlyList<TierRoom> Tiers)
 }
 
 /// <summary>
-/// The reported disk forecast of a tier. A number of days is 0 if the limit is already reached, and null if it will never be reached or is
-/// unknown.
+/// A tier's disk forecast, as the days left until each disk limit. A value is 0 if the limit is already reached. It is null if the limit
+/// will never be reached or there is no forecast.
 /// </summary>
 /// <param name="IsUrgent">Whether the nightly run opens an issue.</param>
 internal sealed record TierRoom(

@@ -5,7 +5,7 @@ using Quorum.Provisioning;
 namespace Quorum.Capacity;
 
 /// <summary>A group of slots whose disks fill together, because shards move between them.</summary>
-/// <param name="Disks">The disks of the slots that are in the cluster, including the leaving ones.</param>
+/// <param name="Disks">The disks of the slots that are in the cluster, including slots that are being removed.</param>
 /// <param name="Removed">Slots that previously held the tier's data. Their past usage counts towards the tier's history.</param>
 internal sealed record Tier(
     string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> Removed, DiskWatermark Low)
@@ -27,8 +27,8 @@ internal sealed record Tier(
     public double Limit => Staying.Sum(LimitOf);
 
     /// <summary>
-    /// The limit after the largest zone is lost. It is null with two zones, because zone awareness never puts both
-    /// copies of a shard into one zone.
+    /// The capacity that remains for rebuilding replicas after the largest zone is lost. Null with two zones or fewer, because zone
+    /// awareness then prevents the replicas from being rebuilt.
     /// </summary>
     public double? LimitWithoutAZone
     {
@@ -81,7 +81,7 @@ internal sealed record Tier(
             (hours, Array.FindIndex(hours, double.IsFinite), Array.FindLastIndex(hours, double.IsFinite));
     }
 
-    /// <summary>Returns the tier with larger volumes in its main group.</summary>
+    /// <summary>Returns the tier as it would be if the volumes of its largest node group had the given size.</summary>
     public Tier GrownTo(int gib)
     {
         var grown = MainGroup.Select(disk => disk with { Size = disk.Size / disk.GiB * gib });

@@ -26,7 +26,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     /// <summary>Replaces the CA immediately. Nodes and clients trust the new CA only after they restart.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
-        // A rotation that was interrupted before its first step leaves an unused CA, which may be as old as the CA being replaced.
+        // An interrupted rotation may have left an unused next CA in SSM. Extend that CA, because it may have expired too.
         await ExtendAsync(names.NextCa, cancellation);
 
         using var created = CertificateAuthority.Create(names.ClusterName, clock.Now);

@@ -24,7 +24,7 @@ internal sealed record CertificateDates(
     /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
     public const int Parts = 3;
 
-    /// <summary>Certificates newer than this are not signed again, so that frequent rolls do not write to SSM each time.</summary>
+    /// <summary>The minimum age at which a roll renews the certificates, so that frequent rolls do not write to SSM each time.</summary>
     private static readonly TimeSpan Fresh = CertificateAuthority.NodeValidity / 12;
 
     /// <summary>Why the team's HTTPS certificate could not be read. Null if it was read, or if there is none.</summary>
@@ -39,7 +39,7 @@ internal sealed record CertificateDates(
 
     public int FormerGeneration => Generation - 1;
 
-    /// <summary>The earliest expiry among the certificates of all nodes and of all revisions that a roll may start.</summary>
+    /// <summary>The earliest expiry of any certificate that a node uses now, or could load during a roll or a rollback.</summary>
     public DateTimeOffset FirstEnd => new[] { NodesEnd, Https?.Ends, FormerSigned?.Ends }.Min()!.Value;
 
     public DateTimeOffset NodesEnd => Slots.Select(slot => slot.Ends).Append(Signed.Ends).Min();
@@ -77,7 +77,7 @@ internal sealed record CertificateDates(
         }
     }
 
-    /// <summary>The value of <see cref="TlsState.Renewal"/> with which a deployment would roll.</summary>
+    /// <summary>The renewal label that the next deployment puts on the task definitions. A changed label restarts every slot.</summary>
     public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
 
     public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / Parts);
@@ -98,7 +98,7 @@ internal sealed record CertificateDates(
     {
         if (IsCaDue)
             yield return $"extend the CA, which expires on {ExpiringItem.Day(Ca.Ends)}; "
-                + "no node restarts for this, but Kibana does if deployed";
+                + "no node restarts for this; Kibana restarts if the cluster has it";
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which expire on {ExpiringItem.Day(NodesEnd)}; the CA stays the same";

@@ -14,7 +14,10 @@ internal sealed class CertificateRenewal(
 {
     private const string Subject = "certificates";
 
-    /// <summary>Allows for inexact dates: until the first renewal, the certificates' dates are estimated from the CA.</summary>
+    /// <summary>
+    /// How far a recorded expiry date may differ from the real date. Until the first renewal, the recorded date is only an estimate based
+    /// on the CA's dates.
+    /// </summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
     private readonly CaExtension _extension = new(store, names, clock);
@@ -92,7 +95,7 @@ internal sealed class CertificateRenewal(
         }
     }
 
-    /// <summary>Makes all certificates in SSM valid again. Every slot keeps its revision, so an interrupted roll can resume.</summary>
+    /// <summary>Makes all certificates in SSM valid again. No task definition changes, so an interrupted roll can resume.</summary>
     public async Task<CertificateDates> RestoreAsync(CertificateDates lives, CancellationToken cancellation) =>
         await RestorePreviousAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
@@ -105,8 +108,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Renews the current certificates. If the CA's key is missing, the CA is replaced immediately, because a gradual rotation needs
-    /// reachable nodes. If a rotation has already begun, its new CA is used, since applications may have loaded that CA.
+    /// Renews the current certificates. If the CA's key is missing, the CA is replaced in one step, because nodes with expired certificates
+    /// cannot be rolled. If an unfinished rotation has already created a new CA, that CA is used, since applications may trust it already.
     /// </summary>
     private async Task<CertificateDates> RestorePresentAsync(CertificateDates lives, CancellationToken cancellation)
     {
@@ -132,8 +135,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Replaces the previous generation of certificates if it has expired. A rotation's second roll still needs that generation for slots
-    /// that have not restarted yet, and for a rollback.
+    /// Replaces the certificates from before a CA rotation if they have expired. During the rotation's second roll, slots still use them if
+    /// they have not restarted yet or are rolled back.
     /// </summary>
     private async Task<CertificateDates> RestorePreviousAsync(CertificateDates lives, CancellationToken cancellation) =>
         lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;

@@ -6,19 +6,19 @@ using Quorum.Provisioning;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Replaces the CA and all certificates while nodes and clients always trust each other. Roll 1 makes every node trust both CAs, roll 2
-/// gives each node its new certificate, and roll 3 makes every node forget the old CA, because a node reads the CAs only when it starts.
-/// Each step is written to SSM before its roll, so that a killed run can continue, and a node that restarts by itself gets matching
+/// Replaces the CA and all certificates without interrupting TLS connections. A node reads its CAs only at startup, so this takes three
+/// rolls. Roll 1 makes every node trust both CAs, roll 2 gives each node its new certificate, and roll 3 removes the old CA. Each step is
+/// saved in SSM before its roll. An interrupted run can therefore resume, and a node that restarts unexpectedly gets the right
 /// certificates.
 /// </summary>
-/// <param name="roll">Rolls every slot to the present state in SSM; throws when the roll does not complete.</param>
+/// <param name="roll">Restarts every slot with the certificates that are now in SSM. Throws if the roll does not complete.</param>
 public sealed class CertificateRotation(
     SecretStore store, SecretNames names, InfraOutputs infra, ClusterMaterial material,
     Func<string, CancellationToken, Task> roll, IClock clock)
 {
     /// <summary>
-    /// Whether the clients have restarted, which makes them load the new CA. If false, and any client has a login, the rotation pauses
-    /// after roll 1.
+    /// Whether the client applications have restarted and loaded the new CA. If false, and client logins exist in SSM, the rotation pauses
+    /// before the nodes switch to their new certificates.
     /// </summary>
     public bool ClientsRestarted { get; init; }
 
@@ -27,7 +27,8 @@ public sealed class CertificateRotation(
     {
         var state = await material.StateAsync(cancellation)
             ?? throw new StageException("This cluster has no certificates to rotate.", $"create the cluster first with {Advice.Deploy}");
-        // Create the rescue login's parameters before the state refers to them, because a task does not start if a parameter is missing.
+        // Create the SSM parameters of the rescue login (the file realm superuser) first. An ECS task cannot start if it refers to a
+        // missing parameter.
         var rescue = new RescueLogin(store, names);
         await rescue.EnsureAsync(
             state with { Step = state.Step ?? RotationStep.Trust }, await store.NamesAsync(names.Path, cancellation), cancellation);
@@ -80,7 +81,7 @@ public sealed class CertificateRotation(
 
     private async Task<TlsState> DropOldAsync(TlsState state, CancellationToken cancellation)
     {
-        // When there is no next CA, an earlier run has already removed it.
+        // If the parameter for the next CA is missing, an earlier run has already made that CA the current CA.
         using (var next = await NextAsync(cancellation))
         {
             if (next is not null)

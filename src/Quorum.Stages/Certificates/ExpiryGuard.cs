@@ -12,7 +12,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     /// <summary>How soon to retry when the expiry dates could not be read, so that one failure does not disable the check.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMinutes(10);
 
-    /// <summary>Null until the dates are read.</summary>
+    /// <summary>When the certificates must be checked again. Null before the first check.</summary>
     private DateTimeOffset? _validUntil;
 
     /// <summary>Renews the certificates in SSM if needed, and records when the roll must check them again.</summary>

@@ -52,7 +52,7 @@ internal sealed record RenewCertificatesCommand : Command
 
         var mayLackTheCa = run.Work.Resumed is not null || casBefore != await PublishedAsync(cluster, run.Cancellation);
 
-        // If a rotation is waiting for the applications to restart, its new CA may have signed these certificates.
+        // The certificates may have been signed by an unfinished rotation's new CA, which the applications may not trust yet.
         var material = cluster.Secrets.Material;
         mayLackTheCa |= after.State.Step == RotationStep.Trust && !await material.HasCaKeyAsync(after.State, run.Cancellation);
         return (mayLackTheCa ? WithNewCas(outcome, cluster) : outcome).Advising(Advice.Status);
@@ -121,6 +121,7 @@ internal sealed record RenewCertificatesCommand : Command
     private StageOutcome NothingExpired(CertificateDates lives)
     {
         var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {ValidUntil(lives.NodesEnd)}");
-        return outcome.Advising($"on or after {ExpiringItem.Day(lives.NodesDueFrom)}, renew them without an outage with {Advice.Deploy}");
+        return outcome.Advising(
+            $"on or after {ExpiringItem.Day(lives.NodesDueFrom)}, renew the certificates without an outage with {Advice.Deploy}");
     }
 }

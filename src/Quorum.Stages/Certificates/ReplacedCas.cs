@@ -23,7 +23,7 @@ internal sealed class ReplacedCas
         }
     }
 
-    /// <param name="subject">The subject of a certificate that a node trusts but has no key for. This may also be a team's own CA.</param>
+    /// <param name="subject">The subject of a CA certificate that a node trusts. The CA may be Quorum's or the team's own.</param>
     public bool Include(string subject) =>
         subject.EndsWith("O=Quorum", StringComparison.Ordinal)
         && !_presentNames.Exists(name => subject.StartsWith(name, StringComparison.Ordinal));

@@ -67,8 +67,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
-    /// Returns the slots that can be reached by host name. If there is one, this also chooses between tunnel and
-    /// RunCommand.
+    /// Returns the slots that can be reached by host name. If at least one can, this also chooses between tunnel and RunCommand.
     /// </summary>
     public async Task<IReadOnlyList<SlotOutputs>> ReachableByNameAsync(CancellationToken cancellation)
     {
@@ -81,7 +80,7 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         return named;
     }
 
-    /// <summary>Reads the login for this use once, and keeps it until <see cref="Forget"/>.</summary>
+    /// <summary>Returns the Elasticsearch login for the given purpose. It is cached until <see cref="Forget"/> is called.</summary>
     /// <returns>Null when the cluster has no security.</returns>
     public async Task<ClusterLogin?> LoginAsync(ClusterUse use, CancellationToken cancellation)
     {
@@ -125,8 +124,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
-    /// Returns a handler that falls back to the rescue login for Quorum's own users while the security index is unavailable. Do not use it
-    /// for a connection that other programs or people will use.
+    /// Returns a handler for Quorum's own requests. While the security index is unavailable, it falls back to the rescue login, a superuser
+    /// in the file realm. Do not use it for a connection that other programs or people will use.
     /// </summary>
     public HttpMessageHandler ReachOrRescue(ClusterLogin? login, bool toBalancer = false)
     {

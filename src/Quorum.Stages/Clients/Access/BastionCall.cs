@@ -17,7 +17,8 @@ internal sealed record BastionCall(
     private const int CommentCharacters = 100;
 
     /// <summary>
-    /// Longer than the script's connection timeout, so that a request to an unreachable node fails instead of being resent.
+    /// How long a batch waits for slow reads before they are abandoned and resent. This exceeds the connection timeout, so that an
+    /// unreachable node is reported as a failure instead of being treated as slow.
     /// </summary>
     private const int PatienceSeconds = 6;
 

@@ -50,7 +50,8 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     public async Task<string> FindBastionAsync(CancellationToken cancellation) => await FindWayAsync(cancellation) is { Slot: "" } bastion
         ? bastion.InstanceId
         : throw new HttpRequestException(
-            HttpRequestError.ConnectionError, "request not sent: the bastion is down, and a slot cannot relay to its own load balancer");
+            HttpRequestError.ConnectionError,
+            "request not sent: the bastion is down, and a slot cannot relay the request, because it cannot reach its own load balancer");
 
     private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {

@@ -11,7 +11,7 @@ namespace Quorum.Clients.Access;
 /// <param name="Body">The body, packed by <see cref="CurlScript"/>.</param>
 internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, string Body)
 {
-    /// <summary>The call that Quorum itself makes. It is null for a person's request.</summary>
+    /// <summary>The details of the Elasticsearch call if Quorum itself sends the request. Null if a user sends it.</summary>
     public ElasticsearchCall? Call { get; private init; }
 
     /// <summary>The SSM parameter whose value the bastion inserts into the request body.</summary>
@@ -20,7 +20,9 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     /// <summary>Whether the bastion must request compatibility with the version 8 API. See <see cref="AcceptHeader"/>.</summary>
     public bool AsksForVersion8 { get; private init; }
 
-    /// <summary>True if this request delayed its batch. It is then batched only with other slow reads to the same node.</summary>
+    /// <summary>
+    /// True if this read was too slow for its batch and is being resent. The retry is batched only with other slow reads to the same node.
+    /// </summary>
     public bool WasLate { get; init; }
 
     public BastionJob? Job => Call?.Job;
@@ -111,7 +113,7 @@ internal sealed record BastionResponse(
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
-            "reason":"RunCommand would keep the new API key in its history; install session-manager-plugin"}}
+            "reason":"SSM RunCommand would keep the new API key in its history; to use a tunnel instead, install session-manager-plugin"}}
             """u8.ToArray(),
     };
 

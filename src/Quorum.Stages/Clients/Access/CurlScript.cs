@@ -4,8 +4,8 @@ using Quorum.Access;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// Sends one request through an earlier release's SSM smoke document, which runs curl once. That document is still supported because only
-/// an administrator can update it.
+/// Sends one request with curl, through the read-only SSM document that an earlier Quorum release deployed. That document stays in use
+/// until an administrator updates it.
 /// </summary>
 internal static class CurlScript
 {

@@ -63,7 +63,7 @@ internal sealed class ForwardedPort : IDisposable
         }
         catch (Exception e) when (e is IOException or HttpRequestException)
         {
-            // A reset is a usual way to close a connection.
+            // Socket errors are not reported, because connections are often closed with a TCP reset.
             if (e.InnerException is not SocketException) _report($"A connection failed: {e.Message}");
         }
     }

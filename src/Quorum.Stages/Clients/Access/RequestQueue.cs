@@ -10,8 +10,8 @@ internal sealed class RequestQueue(
     IClock clock)
 {
     /// <summary>
-    /// A batch is sent once no request has arrived for this long. The delay allows for JIT compilation, which can separate related requests
-    /// by tens of milliseconds in a new process.
+    /// A batch is sent once no request has arrived for this long. In a new process, JIT compilation can delay requests that belong in the
+    /// same batch by tens of milliseconds.
     /// </summary>
     internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(41);
 

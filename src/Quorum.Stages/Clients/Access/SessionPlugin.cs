@@ -17,7 +17,10 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// <summary>The setting value that disables tunnels.</summary>
     public const string None = "none";
 
-    /// <summary>The environment variable with the session token. Its name is the plugin's first argument, as with the AWS CLI.</summary>
+    /// <summary>
+    /// The environment variable that holds the session token. Like the AWS CLI, Quorum passes the variable's name to the plugin as the
+    /// first argument.
+    /// </summary>
     private const string TokenVariable = "AWS_SSM_START_SESSION_RESPONSE";
 
     /// <summary>

@@ -20,7 +20,8 @@ internal sealed class SessionTunnels(
     IClock clock) : IDisposable
 {
     /// <summary>
-    /// A tunnel that may be broken is kept until it is this old, so that retries against a stopped node do not each open a new session.
+    /// The minimum age at which a possibly broken tunnel is replaced. Otherwise every retry against a stopped node would open a new
+    /// session.
     /// </summary>
     internal static readonly TimeSpan SuspectTunnelLifetime = TimeSpan.FromSeconds(10);
 
@@ -36,8 +37,8 @@ internal sealed class SessionTunnels(
     private static readonly TimeSpan EndsWithin = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// A separate bastion lookup for tunnels. A tunnel can fail because of a proxy or a missing permission, and such a failure must not
-    /// make RunCommand avoid a healthy bastion.
+    /// Tracks the bastion's availability for tunnels, separately from RunCommand. A tunnel can fail because of a proxy or a missing
+    /// permission while RunCommand can still use the same bastion.
     /// </summary>
     private readonly BastionLookup _lookup = bastion.Separate();
 
@@ -81,7 +82,7 @@ internal sealed class SessionTunnels(
         }
         catch (HttpRequestException)
         {
-            // The first request will report that no instance is reachable.
+            // Ignore the error here. The first Elasticsearch request will report that no instance is reachable.
         }
         finally
         {

@@ -137,7 +137,7 @@ public sealed class SsmAccess : HttpMessageHandler
             }
             catch (HttpRequestException lost)
             {
-                // The requests have already been sent, regardless of why this chunk could not be read.
+                // Never report this as a connection error, because the requests have already been sent to Elasticsearch.
                 throw new HttpRequestException(HttpRequestError.ResponseEnded, $"a part of the response is missing: {lost.Message}");
             }
         }

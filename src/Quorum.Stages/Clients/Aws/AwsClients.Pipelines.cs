@@ -15,8 +15,8 @@ using Quorum.Clients.Sharing;
 
 namespace Quorum.Aws;
 
-// This file configures the request pipeline of each SDK client. A client for another role bypasses the shared read cache, because its
-// purpose is to test what that role may read.
+// This file configures the request pipeline of each SDK client. A client that uses an assumed role bypasses the read cache, because a
+// cached response would not show whether that role has permission to read.
 public sealed partial class AwsClients
 {
     // All of Quorum's calls to STS, S3, KMS and EC2 are safe to retry.

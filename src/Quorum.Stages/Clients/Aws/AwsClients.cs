@@ -45,7 +45,7 @@ public sealed partial class AwsClients : IDisposable
     /// <summary>The credentials of an assumed role, which replace the default credentials. Set them before the first call.</summary>
     internal AWSCredentials? Role { get; set; }
 
-    /// <summary>The clients of AWS and of Elasticsearch announce their writes here.</summary>
+    /// <summary>Receives a notification from the AWS and Elasticsearch clients before each write request.</summary>
     internal ChangeWatch Changes { get; } = new();
 
     /// <summary>The cache of what this run has read through these clients.</summary>
@@ -97,14 +97,15 @@ public sealed partial class AwsClients : IDisposable
         new LogsClient(Configure(new AmazonCloudWatchLogsConfig(), role), _pace));
 
     /// <summary>
-    /// Creates an HTTP client that signs requests to an AWS service whose SDK package may be missing from a NuGet feed. The caller disposes
-    /// of the client.
+    /// Creates an HTTP client that signs AWS requests. Quorum calls some services this way to avoid depending on SDK packages that a NuGet
+    /// feed may lack. The caller disposes of the client.
     /// </summary>
     /// <param name="service">The first label of the service's host name, which is also its signing name.</param>
     internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
 
     /// <summary>
-    /// Creates a signing HTTP client for one change. The change is announced first, and is not sent if the lock may have expired.
+    /// Creates a signing HTTP client for one write request. The command runner is notified first. The request is not sent if this run's
+    /// lock on the cluster may have expired.
     /// </summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {

@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// A server that stops may reset a connection which it has just accepted. .NET then throws the socket's own exception,
-/// which no caller expects. Nothing was sent yet, so this handler reports a failure to connect.
+/// Reports a connection that is reset right after it was accepted as an ordinary connection failure. This can happen when a server is
+/// stopping. .NET would otherwise throw a raw socket exception, which callers do not handle.
 /// </summary>
 internal sealed class EarlyResets : DelegatingHandler
 {

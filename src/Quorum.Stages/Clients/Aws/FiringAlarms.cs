@@ -19,7 +19,7 @@ internal static class FiringAlarms
         return [.. response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!)).Distinct().Order(StringComparer.Ordinal)];
     }
 
-    // A source that stops sending metrics raises all of its alarms. Report the missing data instead of each alarm's description.
+    // When metrics stop arriving, every alarm on those metrics fires. Report the missing data instead of each alarm's description.
     private static string Describe(JsonNode alarm) =>
         $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
             ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent (it sends no metrics): {Advice.Docs("alarms")}"

@@ -5,7 +5,8 @@ using Amazon.S3.Model;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Inspects a bucket that no stack owns, without reading any object. Calls throw the same exceptions as <see cref="AwsFailures.Classify"/>.
+/// Inspects an S3 bucket that Pulumi does not manage, without reading any object. Calls throw the same exceptions as
+/// <see cref="AwsFailures.Classify"/>.
 /// </summary>
 internal sealed class ForeignBucket(IAmazonS3 s3, string name)
 {

@@ -7,7 +7,7 @@ namespace Quorum.Clients.Aws;
 /// <param name="Name">The service's name as it appears in error messages.</param>
 internal sealed record JsonService(string Name, string Target, string Protocol);
 
-/// <summary>Speaks AWS's JSON protocol, for services whose SDK package a NuGet feed may lack.</summary>
+/// <summary>Calls AWS's JSON APIs directly, to avoid depending on SDK packages that a NuGet feed may lack.</summary>
 internal static class JsonCall
 {
     public static async Task<JsonNode> PostAsync(

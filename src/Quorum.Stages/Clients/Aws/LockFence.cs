@@ -7,7 +7,7 @@ using Quorum.Clients.Internet;
 namespace Quorum.Clients.Aws;
 
 /// <summary>Called once before each AWS call that changes a service or an instance.</summary>
-/// <returns>A check that throws when it is too late to send the call. It is null when the run holds no lock.</returns>
+/// <returns>A check that throws if the run's lock on the cluster may have expired. Null if the run holds no lock.</returns>
 internal delegate Task<Action?> CallPermit();
 
 /// <summary>

@@ -64,7 +64,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         }
     }
 
-    /// <summary>Returns one sentence for each reason, without its full stop.</summary>
+    /// <summary>Describes why the instances are missing, in one sentence per distinct reason. The sentences have no full stop.</summary>
     public static IEnumerable<string> Describe(IEnumerable<MissingInstance> all) =>
         from missing in all
         group missing.Name by missing.Why into same

@@ -5,11 +5,11 @@ namespace Quorum.Clients.Aws;
 
 /// <summary>The SDK has no credentials to sign a call with.</summary>
 /// <remarks>
-/// The cause is not attached, because the SDK would repeat the call for some causes, such as a missing assembly.
+/// No inner exception is attached, because some inner exceptions, such as a missing assembly, would make the SDK retry the call.
 /// </remarks>
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
-    /// <summary>The start of every message of this exception. A check keeps only the message, so this text identifies the error.</summary>
+    /// <summary>The prefix of this exception's message. It identifies the error in check results, which store only the message.</summary>
     public const string Words = "there are no AWS credentials";
 
     /// <summary>

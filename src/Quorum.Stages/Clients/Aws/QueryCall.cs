@@ -4,7 +4,7 @@ using Amazon.Runtime;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Speaks AWS's query protocol, for services whose SDK package a NuGet feed may lack.</summary>
+/// <summary>Calls AWS's Query APIs directly, to avoid depending on SDK packages that a NuGet feed may lack.</summary>
 internal static class QueryCall
 {
     /// <param name="service">The service's name as it appears in error messages.</param>

@@ -5,8 +5,9 @@ using Quorum.Rollout;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Tracks which slots have a DNS record in the private zone. The VPC resolver caches negative responses, so a name must not be queried
-/// before its record exists. A slot writes its record before it starts its ECS agent, and the record outlives the instance.
+/// Tracks which slots have a DNS record in the private zone. A name must not be queried too early, because the VPC resolver caches negative
+/// responses. A slot that has ever registered with ECS has a record: the slot writes it before starting the ECS agent, and it outlives the
+/// instance.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {
@@ -27,7 +28,8 @@ internal sealed class RegisteredSlots(EcsClusterReader cluster)
             return (IReadOnlyList<string>)[.. slots.Where(_seen.ContainsKey)];
         });
 
-        // A role that is only used to connect to the cluster does not need ECS permissions.
+        // If ECS cannot be read, assume that all slots are registered. An IAM role that only connects to the cluster may lack ECS
+        // permissions.
         IReadOnlyList<string> Unread(Exception failure)
         {
             _lacksPermission = failure is RefusedPortException;

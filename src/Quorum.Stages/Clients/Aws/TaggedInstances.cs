@@ -16,7 +16,7 @@ internal static class TaggedInstances
     public static async Task<List<Instance>> TaggedAsync(
         this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
     {
-        // Callers that match any tag value all send the same request, so that they can share one response.
+        // Use an identical request for every lookup without tag values, so that these lookups share one cached response.
         List<Filter> filters = values.Count == 0
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];

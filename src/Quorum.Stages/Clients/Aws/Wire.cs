@@ -2,17 +2,20 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Provides the innermost handler of an HTTP client. A rehearsal substitutes its own handler to run without sockets.</summary>
+/// <summary>
+/// Provides the innermost handler of an HTTP client. A rehearsal (an in-memory simulated run) substitutes a handler that uses no sockets.
+/// </summary>
 internal static class Wire
 {
-    /// <summary>Creates a rehearsal's handler from the trusted CA certificates in PEM format. Null outside a rehearsal's process.</summary>
+    /// <summary>Creates the HTTP handler for an in-memory simulated run, given the trusted CAs in PEM format. Null in a real run.</summary>
     public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
 
-    /// <summary>The clock for the delays between AWS calls. A rehearsal replaces it with a virtual clock.</summary>
+    /// <summary>The clock for the delays between AWS calls. An in-memory simulated run replaces it with a virtual clock.</summary>
     public static IClock Clock { get; set; } = SystemClock.Instance;
 
     /// <summary>
-    /// Returns the timeout for an <c>HttpClient</c>. In a rehearsal it is infinite, because the client cannot use virtual time.
+    /// Returns the timeout for an <c>HttpClient</c>. In an in-memory simulated run it is infinite, because the client would measure real
+    /// time instead of simulated time.
     /// </summary>
     public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
 

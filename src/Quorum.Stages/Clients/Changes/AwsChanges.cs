@@ -26,10 +26,10 @@ internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
         PutParameterRequest put => OfParameter(put.Name),
         DeleteParameterRequest delete => OfParameter(delete.Name),
 
-        // SSM sessions and commands only carry requests to Elasticsearch. The Elasticsearch client reports those requests itself.
+        // SSM sessions and commands do not count as changes. They only carry Elasticsearch requests, which are classified separately.
         AmazonSimpleSystemsManagementRequest => Change.None,
 
-        // A standalone ECS task only pulls an image, or wipes the volume of a slot that is already stopped.
+        // Starting a standalone ECS task does not affect the running cluster: it only pulls an image or wipes a stopped slot's volume.
         RegisterTaskDefinitionRequest or StartTaskRequest => Change.Prepares,
         _ when request.GetType().Namespace == typeof(Amazon.ECR.Model.PutImageRequest).Namespace => Change.Prepares,
         _ => Change.Lasts,

@@ -13,8 +13,8 @@ internal enum Change
 }
 
 /// <summary>
-/// Lets the runner record any command automatically before the command's first change. Every client reports each write here, and sends the
-/// write only after the listener has returned.
+/// Notifies the command runner before each write to AWS or Elasticsearch, and delays the write until the runner returns. The runner can
+/// therefore record that a command is in progress before the command changes anything.
 /// </summary>
 internal sealed class ChangeWatch
 {

@@ -1,6 +1,8 @@
 namespace Quorum.Clients.Changes;
 
-/// <summary>The names of a cluster's records, below its path in SSM. docs/reference/records.md has their formats.</summary>
+/// <summary>
+/// The names of the SSM parameters that hold Quorum's state, relative to the cluster's path. docs/reference/records.md has their formats.
+/// </summary>
 internal static class RecordName
 {
     public const string Bootstrapped = "/bootstrapped";
@@ -18,7 +20,7 @@ internal static class RecordName
     public const string TlsState = "/tls/state";
     public const string UnderWay = "/roll/under-way";
 
-    /// <summary>Records that only describe Quorum's runs. Writing them does not count as a change to the cluster.</summary>
+    /// <summary>SSM parameters that only describe Quorum's runs. Writing them does not count as a change to the cluster.</summary>
     private static readonly string[] Bookkeeping = [Deployed, DeployedCommit, Lock, Stack, UnderWay];
 
     public static bool IsBookkeeping(string parameter) =>

@@ -4,5 +4,5 @@ namespace Quorum.Clients.Elasticsearch;
 /// <param name="IsLost">No node has the shard's data.</param>
 /// <param name="Why">The most informative of Elasticsearch's explanations.</param>
 /// <param name="IsGivenUp">Allocation has failed so often that Elasticsearch no longer retries.</param>
-/// <param name="MostCopies">The number of nodes in the shard's tier if they all have a copy already, and otherwise null.</param>
+/// <param name="MostCopies">The maximum number of copies that the tier can hold. Set only if every node in the tier has a copy.</param>
 internal sealed record CopyDiagnosis(bool IsLost, string Why, bool IsGivenUp, int? MostCopies);

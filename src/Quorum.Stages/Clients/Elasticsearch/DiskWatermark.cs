@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Quorum.Elasticsearch;
 
 /// <summary>The disk watermark above which a node receives no new shards, as either a used fraction or a minimum of free bytes.</summary>
-/// <param name="Headroom">The <c>max_headroom</c> setting (since 8.5), which caps the free bytes that a fraction requires.</param>
+/// <param name="Headroom">The <c>max_headroom</c> setting (since 8.5): the most free space that a percentage watermark requires.</param>
 public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, double? Headroom = null)
 {
     public const string LowSetting = "cluster.routing.allocation.disk.watermark.low";

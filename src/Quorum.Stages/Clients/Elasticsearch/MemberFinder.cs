@@ -25,8 +25,8 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
     private int Count => transport.Nodes.Count;
 
     /// <summary>
-    /// Returns a survey of the nodes, which concurrent calls share. A survey that found a cluster member is cached for a short time, or
-    /// until a request to that member fails.
+    /// Queries the nodes to find one that has joined the cluster. Concurrent callers share the result. A successful result is cached for a
+    /// short time, or until a request to that node fails.
     /// </summary>
     /// <param name="failedNode">A node that has just failed to give a usable response.</param>
     public Task<NodeSurvey> FindAsync(int? failedNode, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
     }
 
-    /// <summary>Queries the nodes with a short timeout, bypassing the cached survey.</summary>
+    /// <summary>Queries the nodes with a short timeout to find a cluster member, ignoring any cached result.</summary>
     /// <param name="failedNode">A node that has just failed to give a usable response. It is queried last.</param>
     /// <param name="headStart">How long to wait for the first node before querying the others.</param>
     public async Task<NodeSurvey> SurveyAsync(int? failedNode, TimeSpan headStart, CancellationToken cancellation)
@@ -97,7 +97,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
     }
 
-    /// <summary>Creates the exception for a survey in which <see cref="NodeSurvey.RefusesLogin"/> is true.</summary>
+    /// <summary>Creates the exception that reports how many nodes rejected the login.</summary>
     public ElasticsearchException Refusal(string call, NodeSurvey survey)
     {
         var refusing = survey.Answers.Where(response => response.RefusesLogin).ToList();
@@ -106,7 +106,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
             $"unable to authenticate on {refusing.Count} of {Count} nodes");
     }
 
-    /// <summary>Caches the survey if requests use RunCommand, where a new survey would delay the next call by a second or two.</summary>
+    /// <summary>Caches the nodes' responses if requests use SSM RunCommand, where querying the nodes again takes a second or two.</summary>
     private void KeepForRunCommand(NodeSurvey survey)
     {
         lock (_lock)

@@ -13,7 +13,10 @@ internal static class PartialResponse
     public const string Errors = "errors";
     public const string ErrorCount = "error_count";
 
-    /// <summary>Maps each top-level field to a function that describes the failure in its value, or returns null.</summary>
+    /// <summary>
+    /// The top-level response fields that can report a failure, each with a function that checks the field. The function returns an error
+    /// message, or null if nothing failed.
+    /// </summary>
     private static readonly Dictionary<string, Func<JsonElement, string?>> Fields = new(StringComparer.Ordinal)
     {
         ["_nodes"] = FailedNodes,

@@ -13,7 +13,10 @@ internal sealed class RunCommandState
     /// <summary>The header that marks a response that arrived through RunCommand.</summary>
     public const string Header = "Quorum-By-Command";
 
-    /// <summary>Marks a request as Quorum's own rather than a user's. Its response may quote data that no user has asked to see.</summary>
+    /// <summary>
+    /// Marks a request that Quorum itself sends, as opposed to a user's request. The difference matters because a response can contain
+    /// document data that no user has asked to see.
+    /// </summary>
     public static readonly HttpRequestOptionsKey<ElasticsearchCall> Call = new("quorum.call");
 
     /// <summary>True if requests are sent through RunCommand. This is known only after the first response.</summary>

@@ -13,7 +13,7 @@ internal sealed class Checkout(string root)
     /// <summary>The maximum number of commits to search. Only commits that changed the cluster's files count.</summary>
     private const int MaxCommits = 50;
 
-    /// <summary>Windows limits the length of a command line.</summary>
+    /// <summary>The maximum number of paths in one git command, because Windows limits the length of a command line.</summary>
     private const int MaxPathsPerCall = 100;
 
     /// <summary>The folders that affect a deployment. Other folders in the repository may belong to other teams.</summary>

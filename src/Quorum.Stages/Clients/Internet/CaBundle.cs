@@ -15,8 +15,8 @@ internal sealed class CaBundle : DelegatingHandler
     public const string Variable = "AWS_CA_BUNDLE";
 
     /// <summary>
-    /// The phrase that identifies an untrusted certificate error. Text is matched because checks and rolls keep only an exception's
-    /// message.
+    /// The phrase that identifies an untrusted certificate error. The exception type cannot be used for this, because the results of checks
+    /// and rolls store only the message.
     /// </summary>
     public const string UntrustedPhrase = "has a certificate that this machine does not trust";
 

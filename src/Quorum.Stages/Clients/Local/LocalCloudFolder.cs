@@ -27,7 +27,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Returns the runtime that wrote the volumes: containers or simulated. The embedded AWS detects it from the same files.
+    /// Returns whether the data in the local volumes was written by containers or by simulated nodes. The embedded AWS uses the same files
+    /// to detect this.
     /// </summary>
     /// <returns>Null when no node has written anything yet.</returns>
     public string? KeptRuntime()
@@ -64,8 +65,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Finds leftover processes that served an earlier folder at this path and still occupy the nodes' addresses. They cannot be reached
-    /// through their API, because their access key was deleted with the folder. Works only on Linux.
+    /// Finds embedded AWS processes whose state folder used to be at this path, and which still occupy the nodes' addresses. Their API is
+    /// unusable, because the access key was deleted with the folder. Works only on Linux.
     /// </summary>
     public IReadOnlyList<int> Orphans()
     {
@@ -112,7 +113,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         if (!WasStartedForThisPath(pid)) return false;
 
-        // In a container, the same path may be another folder.
+        // Check that the process sees this folder. If the process runs in a container, the same path may refer to a different folder.
         var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
         if (!seesThisFolder) return false;
 

@@ -99,7 +99,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
 
-        // An existing cluster keeps its runtime, even if "auto" would now choose a different one.
+        // An existing cluster keeps its kind of nodes (containers or simulated), even if "auto" would now choose the other kind.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
         await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).PollsAsync(cancellation))
         {
@@ -129,7 +129,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     // The advice depends on the exit code. The process's own error message already names the file, folder or port.
     private Remedy RemedyFor(int exitCode)
     {
-        if (exitCode == DamagedCode) return $"reset the damaged part of the state and keep everything else: {Advice.Again}";
+        if (exitCode == DamagedCode) return $"run again to reset the damaged part of the state and keep everything else: {Advice.Again}";
         if (exitCode != FolderCode) return "fix the cause above and run again";
 
         return $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again";
@@ -142,7 +142,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     public async Task<bool> StopAsync(bool forget, CancellationToken cancellation)
     {
         var running = await FindAsync(cancellation);
-        // If the folder was moved, the process must not delete its state, because it would delete whatever is now at the old path.
+        // If the state folder was moved, do not ask the process to delete it. The process would delete whatever is now at the old path.
         if (running is not null) await ShutDownAsync(running, forget && _folder.IsAt(running.Folder), cancellation);
         if (forget) await _folder.DeleteAsync(cancellation);
         return running is not null;

@@ -10,8 +10,8 @@ internal static class Processes
     private const string Namespace = "/proc/self/ns/pid";
 
     /// <summary>
-    /// Identifies where this process runs by machine name, boot id and PID namespace, because machine names are not unique. If the system
-    /// has no boot id or PID namespace, a random value is used, which matches no other process.
+    /// Identifies the scope in which this process's id is valid: the machine name, boot id and PID namespace. The machine name alone is not
+    /// unique. Without a boot id or PID namespace, a random value is used, which matches no other process.
     /// </summary>
     public static string Place { get; } = FindPlace();
 

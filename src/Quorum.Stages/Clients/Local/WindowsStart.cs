@@ -26,8 +26,8 @@ internal static class WindowsStart
     }
 
     /// <summary>
-    /// Starts a child process that does not inherit this process's standard handles. Windows passes them on even if the child's streams are
-    /// redirected, which would keep the build's output pipe open until the child exits.
+    /// Starts a child process that does not inherit this process's standard handles. By default, Windows passes them on even if the child's
+    /// streams are redirected. The child would then keep the build's output pipe open until it exits.
     /// </summary>
     public static Process? WithoutOurStreams(ProcessStartInfo start)
     {

@@ -16,7 +16,7 @@ internal sealed partial record JoinTrouble(bool FindsNoMaster, string? DataOf, b
         var lines = log.Reverse().TakeWhile(line => !Joined.IsMatch(line)).ToList();
         var searching = lines.Find(line => line.Contains("master not discovered", StringComparison.Ordinal));
 
-        // A rejected join is logged every second with a stack trace, so "master not discovered" may no longer be in the log's tail.
+        // Also look for rejected joins. Each logs a stack trace every second, which can push "master not discovered" out of the log's tail.
         var refused = lines.Select(line => Refused.Match(line)).FirstOrDefault(match => match.Success);
 
         var cause = ExitLog.Cause(Enumerable.Reverse(lines));

@@ -88,8 +88,8 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
 
     public void Dispose() => http.Dispose();
 
-    // Matches the usage type with at most a region prefix. This excludes variants such as Outposts and Windows, which the filters also
-    // find.
+    // Matches the exact usage type, with an optional region prefix. This excludes variants such as Outposts and Windows, which the Price
+    // List query also returns.
     private Regex UsagePattern(Product product) =>
         new($@"^(([A-Z]{{3,4}}\d|EU|Global|{Regex.Escape(region)})-)?{Regex.Escape(product.Usage)}$");
 

@@ -1,6 +1,6 @@
 namespace Quorum.Clients.Sharing;
 
-/// <summary>The category of a cached fact, which determines what invalidates it.</summary>
+/// <summary>The category of a cached value, which determines what invalidates the value.</summary>
 internal enum Topic
 {
     /// <summary>The identity behind the run's credentials. Nothing invalidates it.</summary>
@@ -16,22 +16,22 @@ internal enum Topic
     Conclusion,
 
     /// <summary>
-    /// The addresses and protocol for reaching the nodes. They stay cached between the polls of a roll, because no decision depends on
-    /// them. A change to a resource invalidates them.
+    /// The addresses and protocol for reaching the nodes. They stay cached between the polls of a roll, because the roll uses them only to
+    /// connect. A change to an AWS resource invalidates them.
     /// </summary>
     Route,
 
-    /// <summary>The Pulumi state, which takes seconds to export. Neither a pause nor a write by Quorum's clients invalidates it.</summary>
+    /// <summary>The Pulumi state, which takes seconds to export. It stays cached between polls and after Quorum's own API writes.</summary>
     Stack,
 }
 
-/// <summary>The cache key of a fact. Reads with equal keys share one result.</summary>
+/// <summary>The key of a cached read. Reads with equal keys share one result.</summary>
 /// <param name="Key">Must include everything that the result depends on, and must not include secrets.</param>
 /// <param name="Parameter">An SSM parameter name or path. Writing a matching parameter invalidates the result.</param>
 internal sealed record FactKey(Topic Topic, object Key, string? Parameter = null)
 {
     /// <summary>
-    /// True if the result stays cached even while the cache is otherwise disabled. Errors are never cached for such a fact.
+    /// True if the result is cached even while other reads bypass the cache. Only successful results are cached this way.
     /// </summary>
     public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
 }

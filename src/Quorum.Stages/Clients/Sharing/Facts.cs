@@ -7,7 +7,7 @@ namespace Quorum.Clients.Sharing;
 /// <param name="isTransient">Returns true for a transient failure, such as a timeout. Transient failures are not cached.</param>
 internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTransient)
 {
-    /// <summary>How long a fact is cached. Facts expire even if this run changes nothing, because others may change the account.</summary>
+    /// <summary>How long a value is cached. It expires even if this run changes nothing, because others may change the account.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<FactKey, (Task Answer, DateTimeOffset At)> _known = [];
@@ -38,15 +38,13 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
         }
     }
 
-    /// <summary>Discards the facts that may have changed while the run was waiting.</summary>
+    /// <summary>Discards the cached values that may have changed while the run was waiting.</summary>
     public void DiscardAfterPause() => Discard(question => question is { Topic: not Topic.Caller, OutlastsPolls: false });
 
-    /// <summary>Discards the cached facts that a change to an AWS resource may have made stale.</summary>
+    /// <summary>Discards the cached values that a change to an AWS resource may have made stale.</summary>
     public void DiscardAfterWrite() => Discard(question => question is { Topic: not (Topic.Caller or Topic.Stack), Parameter: null });
 
-    /// <summary>
-    /// Discards all cached facts that can change. Call this before reading the state that justifies a stop or a deletion.
-    /// </summary>
+    /// <summary>Discards all cached values that can change. Call this before checking whether a stop or a deletion is safe.</summary>
     public void Discard() => Discard(question => question.Topic != Topic.Caller);
 
     public void Discard(Func<FactKey, bool> isOutdated)

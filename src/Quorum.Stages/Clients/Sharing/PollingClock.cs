@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Sharing;
 
-/// <summary>The clock of a run. It discards cached facts after each delay, so that every poll reads fresh values.</summary>
+/// <summary>The clock of a run. It discards cached reads after each delay, so that every poll gets fresh values.</summary>
 internal sealed class PollingClock(IClock clock, Func<Facts> facts) : IClock, IHasTimers
 {
     public DateTimeOffset Now => clock.Now;

@@ -61,8 +61,8 @@ internal sealed class AwsPace
             }
         }
 
-        /// <param name="slowdowns">The number of slowdowns when the attempt was scheduled. It ensures that concurrent throttled attempts
-        /// reduce the rate only once.</param>
+        /// <param name="slowdowns">How often the rate had been reduced when this attempt was scheduled. The count ensures that the rate is
+        /// reduced only once when AWS throttles several concurrent attempts.</param>
         public void Note(bool wasThrottled, int slowdowns)
         {
             lock (_lock)

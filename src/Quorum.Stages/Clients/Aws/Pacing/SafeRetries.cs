@@ -9,8 +9,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>
-/// Prevents the SDK from retrying a call that must not run twice. The SDK's own retry settings apply to an entire client, and would also
-/// disable the safe retries after throttling. A call that is not listed here as idempotent runs at most once.
+/// Prevents the SDK from retrying a call that may already have run, unless the call is listed here as idempotent. Turning off the SDK's
+/// retries instead would affect every call of a client, including safe retries after throttling.
 /// </summary>
 internal sealed class SafeRetries : PipelineHandler
 {

@@ -3,8 +3,8 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Elasticsearch;
 
-// This part runs complete jobs on the bastion. Otherwise each request of a job would be a separate command in the Systems Manager command
-// history.
+// This part runs a series of requests as one script on the bastion. Otherwise each request would be a separate command in the Systems
+// Manager command history.
 public sealed partial class ElasticsearchClient
 {
     /// <summary>True if requests are sent through RunCommand. False until a node has responded.</summary>

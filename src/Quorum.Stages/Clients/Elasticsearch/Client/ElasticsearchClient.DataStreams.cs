@@ -17,7 +17,7 @@ public sealed partial class ElasticsearchClient
     /// <summary>Returns whether any node has a write to the index that is in progress or waiting for a shard.</summary>
     internal async Task<bool> HasWritesUnderWayAsync(string index, CancellationToken cancellation)
     {
-        // Only shard-level bulk tasks are listed. Their descriptions name the shard, whereas other write tasks would expose documents.
+        // Request only shard-level bulk tasks, because the descriptions of other write tasks can contain document contents.
         var path = $"/_tasks?detailed=true&group_by=none&actions={Escape("indices:data/write/bulk[s]")}";
         var response = await GetAsync<JsonObject>(path, cancellation);
 

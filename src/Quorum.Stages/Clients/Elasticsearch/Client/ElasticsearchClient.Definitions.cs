@@ -40,7 +40,7 @@ public sealed partial class ElasticsearchClient
         ChangeAsync(HttpMethod.Post, $"{api}/_simulate", body, cancellation);
 
     /// <param name="body">The definition, or null to delete it.</param>
-    /// <returns>The warnings of a simulated node about definitions that it stores but does not apply.</returns>
+    /// <returns>Warnings that a definition was stored but has no effect. Only simulated nodes send these warnings.</returns>
     internal async Task<IReadOnlyList<string>> DefineAsync(
         string path, JsonObject? body, CancellationToken cancellation)
     {

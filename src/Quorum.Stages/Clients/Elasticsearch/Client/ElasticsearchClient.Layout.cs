@@ -57,8 +57,8 @@ public sealed partial class ElasticsearchClient
     public async Task<ClusterLayout> LayoutAsync(ClusterLayout? known, CancellationToken cancellation) =>
         (await LatestLayoutAsync(known, cancellation)).Layout;
 
-    /// <returns>The layout, and the node that reported it as current. From 9.2 on, that node responds without contacting the
-    /// master.</returns>
+    /// <returns>The shard layout, and the node that responded. From Elasticsearch 9.2 on, a node responds from its own cluster state
+    /// without contacting the master.</returns>
     internal async Task<(ClusterLayout Layout, Uri Node)> LatestLayoutAsync(
         ClusterLayout? known, CancellationToken cancellation)
     {

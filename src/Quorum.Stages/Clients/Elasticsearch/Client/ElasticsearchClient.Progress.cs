@@ -30,8 +30,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Reads the progress of running snapshots. No decision may depend on this call, because it can time out: version 8.19 reads the
-    /// repository for each finished shard whose node has restarted.
+    /// Reads the progress of running snapshots, for display only. The call can time out on Elasticsearch 8.19, which queries the repository
+    /// for each finished shard whose node has restarted.
     /// </summary>
     internal async Task<IReadOnlyList<SnapshotProgress>> SnapshotProgressAsync(CancellationToken cancellation)
     {

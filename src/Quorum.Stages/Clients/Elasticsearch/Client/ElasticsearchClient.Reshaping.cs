@@ -24,8 +24,8 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Changes the list of nodes that are excluded from shard allocation. If a transient setting exists, this updates it instead of the
-    /// persistent setting that it overrides.
+    /// Changes the list of nodes that are excluded from shard allocation. If the list exists as a transient setting, that setting is
+    /// updated, because it takes precedence. Otherwise the persistent setting is updated.
     /// </summary>
     public async Task ChangeExcludedNamesAsync(
         Func<string[], IEnumerable<string>> change, CancellationToken cancellation)

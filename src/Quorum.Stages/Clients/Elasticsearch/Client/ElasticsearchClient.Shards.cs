@@ -75,7 +75,7 @@ public sealed partial class ElasticsearchClient
         return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", withoutBlock, cancellation);
     }
 
-    /// <summary>Returns without waiting for active shards, because a lost shard would never become active.</summary>
+    /// <summary>Sends the request without waiting for the index's shards to start, because a lost shard would never start.</summary>
     internal Task OpenIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_open?wait_for_active_shards=0", null, cancellation);
 
