@@ -12,6 +12,9 @@ public sealed record StageProgress(string Item, string State, double? Fraction =
     /// <summary>A notice is always printed, and stays on the screen. Other progress is shown only now and then.</summary>
     internal bool IsNotice { get; private init; }
 
+    /// <summary>Whether a terminal shows this only in verbose mode. A log is not affected.</summary>
+    internal bool IsForLogs { get; init; }
+
     internal static StageProgress Notice(string item, string state, string? detail = null) =>
         new(item, state, Detail: detail) { IsNotice = true };
 }

@@ -23,6 +23,9 @@ internal sealed record RunWatch
 {
     public Dictionary<string, string> Variables { get; } = [];
 
+    /// <summary>The width of the user's terminal. If null, the output is a log that shows every step.</summary>
+    public int? Columns { get; init; }
+
     public CancellationToken CtrlC { get; init; }
 
     /// <summary>Receives each piece of output as soon as it is printed.</summary>
@@ -155,7 +158,10 @@ internal sealed partial class Lab
         foreach (var warning in warnings) screen.Write($"Warning: {warning}\n");
 
         var console = Terminal.Create(screen, redirected: true, _ => null);
-        var display = new ConsoleDisplay(console, console) { ShowsEverything = true };
+        if (watch.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
+
+        var isVerbose = watch.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
+        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose };
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, watch.CtrlC);
         await using var runner = new CommandRunner(settings, watch.Clock ?? Clock, plan, display)
         {

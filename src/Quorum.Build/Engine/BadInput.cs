@@ -5,6 +5,7 @@ using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Reports;
 using Quorum.Running;
+using Quorum.Running.Display;
 using Quorum.Settings;
 
 namespace Quorum.Build.Engine;
@@ -32,7 +33,7 @@ internal static class BadInput
         if (error is InputException refusal) error = input.Located(refusal);
         var work = input.Targets.Count == 0 ? "the build" : string.Join(" + ", input.Targets);
         ToActions(error, $"Refused, nothing was changed: {work} for the profile {input.Profile}{RunAt(input.Root)}");
-        return new($"{error}", "", error);
+        return new(DataOutput.Errors.Fit($"{error}"), "", error);
     }
 
     /// <summary>
@@ -41,13 +42,13 @@ internal static class BadInput
     public static void Warn(QuorumSettings settings, BuildInput input, IEnumerable<Command> commands)
     {
         var warnings = GivenSettings.Warnings(settings).Concat(GivenSettings.OfTheSlots(settings, commands));
-        foreach (var warning in warnings) Console.Error.WriteLine($"Warning: {warning}");
+        foreach (var warning in warnings) DataOutput.Errors.Say($"Warning: {warning}");
 
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Error, Redaction.Shared);
         foreach (var unused in GivenSettings.WithoutEffect(settings, input))
         {
             var file = unused.Place is { IsFile: true } ? unused.Place : null;
-            if (!github.IsActive) Console.Error.WriteLine($"Warning: {unused}");
+            if (!github.IsActive) DataOutput.Errors.Say($"Warning: {unused}");
             else github.Annotate(AnnotationLevel.Warning, $"{unused}", "No effect", file?.Name, file?.Line);
         }
     }

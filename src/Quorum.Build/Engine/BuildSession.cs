@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Hosting;
 using Quorum.Reporting;
 using Quorum.Running;
+using Quorum.Running.Display;
 using Quorum.Settings;
 using Spectre.Console;
 
@@ -100,10 +101,10 @@ internal sealed class BuildSession
         RunSummary.WriteEnd(_console, _runner.Subject, [.. outcomes, .. _display.FailedViews], hasReport: outcomes.Count > 1);
         if (outcomes.Exists(IsWorthAReport)) reports.Write(outcomes, _display.Failure);
 
-        if (skipped.Count > 0) Console.WriteLine($"Skipped: {string.Join(", ", skipped)}");
+        if (skipped.Count > 0) _console.Say($"Skipped: {string.Join(", ", skipped)}");
         notRun = [.. notRun.Except(outcomes.Select(outcome => outcome.Stage))];
-        if (notRun.Count > 0) Console.WriteLine($"Not run: {string.Join(", ", notRun)}");
-        foreach (var line in _last) Console.WriteLine(line);
+        if (notRun.Count > 0) _console.Say($"Not run: {string.Join(", ", notRun)}");
+        foreach (var line in _last) _console.Say(line);
         foreach (var signal in _signals) signal.Dispose();
     }
 
@@ -119,18 +120,18 @@ internal sealed class BuildSession
         if (!command.RunsUntilInterrupted)
         {
             ExitCode = code;
-            Console.Error.WriteLine("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
+            DataOutput.Errors.Say("Interrupted: stopping after the current step. Press Ctrl+C again to exit immediately.");
         }
 
         var changesStack = command.Effect == Effect.ChangesStack || _runner.Context.IsUpdatingTheStack;
         var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
         if (runsPulumi)
-            Console.Error.WriteLine("Pulumi first finishes the resource changes that are in progress. That can take minutes.");
+            DataOutput.Errors.Say("Pulumi first finishes the resource changes that are in progress. That can take minutes.");
 
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
-        Console.Error.WriteLine(
+        DataOutput.Errors.Say(
             $"The command did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
         Environment.Exit(code);
     }

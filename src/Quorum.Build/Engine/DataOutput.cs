@@ -17,6 +17,10 @@ internal static class DataOutput
     public static IAnsiConsole Screen =>
         Reporting.Terminal.Create(Writer, Console.IsOutputRedirected, Environment.GetEnvironmentVariable);
 
+    /// <summary>The standard error as a console, for warnings and refusals.</summary>
+    public static IAnsiConsole Errors =>
+        Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
+
     /// <summary>
     /// Redirects all other output to standard error if the run prints machine-readable data. GitHub Actions also reads workflow commands
     /// from standard error.

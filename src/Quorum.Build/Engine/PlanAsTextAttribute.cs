@@ -1,4 +1,5 @@
 using Nuke.Common.Execution;
+using Quorum.Running.Display;
 
 namespace Quorum.Build.Engine;
 
@@ -17,7 +18,11 @@ internal sealed class PlanAsTextAttribute : BuildExtensionAttributeBase, IOnBuil
 
         var width = executionPlan.Max(target => target.Name.Length);
         foreach (var (index, target) in executionPlan.Index())
-            Console.WriteLine($"{index + 1,3}. {target.Name.PadRight(width)}  {target.Description}");
+        {
+            var name = $"{index + 1,3}. {target.Name.PadRight(width)}  ";
+            Console.WriteLine(DataOutput.Screen.Fit(name + target.Description, indent: name.Length));
+        }
+
         Environment.Exit(0);
     }
 }

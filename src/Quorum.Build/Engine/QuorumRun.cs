@@ -34,6 +34,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     public static ITargetDefinition Join(NukeBuild build, ITargetDefinition target)
     {
         var input = Input(build.GetType());
+        RedactedLog.Install(Redaction.Shared);
         EngineInput.ReplaceOwnReaders(build, new QuorumRun(build, input), new ShortHelp(build.GetType(), input));
         return target;
     }

@@ -13,16 +13,23 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
 {
     private const string AlreadyReported = "quorum:told";
     private static readonly MessageTemplateParser Parser = new();
+    private static ILogger? _installed;
 
     /// <summary>
     /// Keeps an error out of the log, because the final summary shows it in full. Nuke would otherwise repeat it with a stack trace.
     /// </summary>
     public static void LeaveOut(Exception error) => error.Data[AlreadyReported] = true;
 
-    public static void Install(Redaction redaction) => Log.Logger = new LoggerConfiguration()
-        .MinimumLevel.Verbose()
-        .WriteTo.Sink(new RedactedLog(Log.Logger, redaction))
-        .CreateLogger();
+    public static void Install(Redaction redaction)
+    {
+        if (Log.Logger == _installed) return;
+
+        Log.Logger = _installed = new LoggerConfiguration()
+            .MinimumLevel.Verbose()
+            .Filter.ByExcluding(IsExtensionTrace)
+            .WriteTo.Sink(new RedactedLog(Log.Logger, redaction))
+            .CreateLogger();
+    }
 
     public void Emit(LogEvent logEvent)
     {
@@ -43,6 +50,10 @@ internal sealed class RedactedLog(ILogger inner, Redaction redaction) : ILogEven
         var exception = redactedError is null ? null : new RedactedException(redactedError);
         inner.Write(new LogEvent(logEvent.Timestamp, logEvent.Level, exception, template, []));
     }
+
+    // In verbose mode, Nuke logs each call of its own extensions. Dozens of these lines would bury the details that the user asked for.
+    private static bool IsExtensionTrace(LogEvent logEvent) =>
+        logEvent.Level == LogEventLevel.Verbose && logEvent.MessageTemplate.Text.EndsWith("} ({Priority})", StringComparison.Ordinal);
 
     private static bool IsLeftOut(Exception? error)
     {

@@ -17,7 +17,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, Ru
 {
     private readonly ArtifactStore _artifacts = new(settings.ArtifactsFolder, Redaction.Shared);
 
-    /// <summary>Prints Verify's checks as a tree and saves them as JSON, if Verify has a result.</summary>
+    /// <summary>Prints Verify's checks and saves them as JSON, if Verify has a result.</summary>
     public void ShowVerify()
     {
         if (results.Of<VerifyResult>() is not { } result) return;

@@ -1,6 +1,8 @@
+using System.Text;
 using Nuke.Common.Execution;
 using Quorum.Build.Targets;
 using Quorum.Foundation;
+using Quorum.Running.Display;
 using Quorum.Settings;
 using Spectre.Console;
 
@@ -40,7 +42,13 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
     public void OnBuildInitialized(
         IReadOnlyCollection<ExecutableTarget> executableTargets, IReadOnlyCollection<ExecutableTarget> executionPlan)
     {
-        if (!input.IsOn(BuildShape.Help) || input.WantsAllHelp) return;
+        if (!input.IsOn(BuildShape.Help)) return;
+        if (input.WantsAllHelp)
+        {
+            Console.SetOut(new WrappingWriter(Console.Out, DataOutput.Screen));
+            return;
+        }
+
         var targets = executableTargets.Where(target => target.Listed).ToDictionary(target => target.Name);
         var own = BuildMembers.TeamsPartOf(build);
         var defaultNames = executableTargets.Where(target => target.IsDefault).Select(target => target.Name);
@@ -86,5 +94,15 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         if (grid.Rows.Count == 0) return;
         Console.WriteLine($"\n{title}:");
         DataOutput.Screen.Write(grid);
+    }
+
+    /// <summary>Wraps Nuke's help, which prints each target's description as one long line.</summary>
+    private sealed class WrappingWriter(TextWriter inner, IAnsiConsole screen) : TextWriter
+    {
+        public override Encoding Encoding => inner.Encoding;
+
+        public override void Write(char value) => inner.Write(value);
+
+        public override void Write(string? value) => inner.Write(screen.Fit(value ?? ""));
     }
 }

@@ -18,6 +18,8 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
     /// <summary>What would halt the roll before its first stop, because no wait can end it.</summary>
     internal Finding? Halt { get; init; }
 
+    internal string? SkippedRules => Overrides.IsEmpty ? null : $"safety rules switched off: {string.Join(", ", Overrides)}";
+
     /// <summary>Same input, same text, to the byte.</summary>
     public override string ToString()
     {
@@ -31,7 +33,7 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
                 text.Append($"     blocked now by {blocked.Name}: {blocked.Text}\n     next step: {blocked.WayOut}\n");
         }
         if (Forecast is not null) text.Append($"takes {Forecast}\n");
-        if (!Overrides.IsEmpty) text.Append($"safety rules switched off: {string.Join(", ", Overrides)}\n");
+        if (SkippedRules is not null) text.Append($"{SkippedRules}\n");
         return text.ToString();
     }
 }

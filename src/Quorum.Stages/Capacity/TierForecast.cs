@@ -38,8 +38,9 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
 
     public static TierForecast From(Tier tier, double[] hours)
     {
-        var known = Words.Count(Growth.KnownHours(hours), "hour");
-        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but only {known} of the last week had data");
+        var count = Growth.KnownHours(hours);
+        var known = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
+        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but the last week has {known}");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>

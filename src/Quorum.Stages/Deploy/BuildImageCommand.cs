@@ -137,7 +137,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var files = Words.Count(image.Context.Entries.Count(entry => entry.Kind == ContextKind.File), "file");
         var summary = settings.AreOfKibana
             ? $"simulated, because {why}"
-            : $"packed {files}; simulated nodes need no Docker build";
+            : $"packed {files} for the simulated nodes";
         var outcome = StageOutcome.Changed(Name, summary, [.. facts, ("why not built", why)]);
         return new(outcome, image with { Packed = new(new(image.Context.OpenTar), labels) });
     }

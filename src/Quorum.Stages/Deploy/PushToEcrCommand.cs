@@ -73,14 +73,17 @@ internal sealed record PushToEcrCommand : Command
         var digest = image.ImageDigest;
 
         var retention = new ImageRetention(ecr, settings.RepositoryName) { Cluster = settings.ClusterName };
-        if (await retention.KeepAsync(image, built.Tag, run.Cancellation))
-            done.Add("protected from ECR's lifecycle policy");
+        var addedProtection = await retention.KeepAsync(image, built.Tag, run.Cancellation);
 
         var scan = await gate.RequireEachAsync(settings, built.Parts, justPushed: existing is null, run.Progress, run.Cancellation);
 
         var sbom = Sbom.Create(settings, built, uri, digest);
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
-        if (await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation)) done.Add("SBOM attached");
+        var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
+
+        // Every push includes these two steps, so they are mentioned only for an image that was already in the registry.
+        if (existing is not null && addedProtection) done.Add("protected the image from ECR's lifecycle policy");
+        if (existing is not null && addedSbom) done.Add("attached the SBOM");
 
         var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
         if (released.Count > 0) done.Add($"{Words.Count(released.Count, "old image")} may now expire");

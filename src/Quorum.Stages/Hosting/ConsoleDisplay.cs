@@ -35,7 +35,8 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         {
             var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
-            var outcome = await live.ShowAsync(name, progress => work(new ConsoleOutput(progress, console, screen)));
+            var outcome = await live.ShowAsync(
+                name, progress => work(new ConsoleOutput(progress, console, screen) { IsVerbose = ShowsEverything }));
 
             if (!command.IsView) Show(Stamped(outcome), context);
             return outcome;

@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Running;
+using Quorum.Running.Display;
 using Spectre.Console;
 
 namespace Quorum.Hosting;
@@ -10,11 +11,21 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
 {
     public IAnsiConsole Screen => screen;
 
+    public bool IsVerbose { get; init; }
+
     public void Report(StageProgress value) => progress.Report(value);
 
-    public void Say(string line) => Write(console, line);
+    public void Say(string line)
+    {
+        progress.Clear();
+        console.Say(line);
+    }
 
-    public void Print(string line) => Write(screen, line);
+    public void Print(string line)
+    {
+        progress.Clear();
+        screen.Print(line);
+    }
 
     public string? Ask(string question)
     {
@@ -29,14 +40,5 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
 
         Console.Write(question);
         return Console.ReadLine();
-    }
-
-    // Writes directly, because Spectre.Console would wrap long lines. Avoids WriteLine, which would let GitHub Actions interpret the line
-    // as a workflow command (see RunnerSafeWriter).
-    private void Write(IAnsiConsole target, string line)
-    {
-        progress.Clear();
-        var writer = target.Profile.Out.Writer;
-        writer.Write(line + writer.NewLine);
     }
 }

@@ -17,6 +17,8 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
 
     public IAnsiConsole Screen { get => field ?? AnsiConsole.Console; init; }
 
+    public bool IsVerbose => true;
+
     public async Task<StageOutcome> ShowAsync(
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
     {

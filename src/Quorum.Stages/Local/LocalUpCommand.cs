@@ -69,9 +69,13 @@ internal sealed record LocalUpCommand : Command
             ("Why", health.RuntimeReason),
         ];
         var moved = here.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
+
+        // The run's last lines say why the nodes are simulated.
+        var nodes = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
+        var place = $"{new Uri(here.LocalEndpoint).Authority}{moved}{nodes}";
         var outcome = started
-            ? StageOutcome.Changed(Name, $"started on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts)
-            : StageOutcome.Unchanged(Name, $"running on {here.LocalEndpoint}{moved}, {health.RuntimeReason}", facts);
+            ? StageOutcome.Changed(Name, $"embedded AWS started on {place}", facts)
+            : StageOutcome.Unchanged(Name, $"embedded AWS running on {place}", facts);
         return WithEngine(outcome, engine, health, isDryRun);
     }
 

@@ -91,7 +91,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (Result is { } proved)
         {
             var summary = $"{outcome.Summary}: {proved.Seen}{_withoutBalancer}; "
-                + $"{proved.Acknowledged} acknowledged writes meanwhile, none lost";
+                + $"{proved.Acknowledged} test writes acknowledged, none lost";
             return outcome.With("Write proof", $"{proved}") with { Summary = summary };
         }
 

@@ -9,6 +9,9 @@ internal interface IOutput : IProgress<StageProgress>
     /// <summary>The standard output with a layout, for a command that draws tables.</summary>
     IAnsiConsole Screen { get; }
 
+    /// <summary>Whether the reader wants all details, as with <c>--verbosity verbose</c>.</summary>
+    bool IsVerbose { get; }
+
     /// <summary>Shows a message to the user immediately, separate from the command's data output.</summary>
     void Say(string line);
 

@@ -31,7 +31,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         var found = await AwsFailures.OrElse(_ => [], () => FindAsync(stack));
         var unused = found.FindAll(each => each.IsOnlyAnotherAttached && stack.Named(DriftGuard.GroupOf(each.Slot)) is not null);
         if (unused.Count > 0)
-            throw Refusal("The plan was stopped before anything changed. A slot is not using the volume that the stack manages", unused);
+            throw Refusal("The stack update was refused. A slot is not using the volume that the stack manages", unused);
 
         return found.Select(each => $"{each.Problem}. To fix that, {RemedyFor(each)}");
     }

@@ -42,7 +42,7 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         if (volumes.TrueForAll(volume => stack.Settings.Consent.Allows(volume.Name))) return null;
 
         throw new StageException(
-            $"The plan was stopped before anything changed. The key {found.KeyId} is scheduled for deletion, "
+            $"The stack update was refused. The key {found.KeyId} is scheduled for deletion, "
                 + "and no other key can decrypt the volumes, snapshots and secrets.",
             $"keep the key: {CommandToKeep(found.KeyId, stack.Settings.Region)}\nthen {Advice.Again}");
     }

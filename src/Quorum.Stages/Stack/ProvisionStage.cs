@@ -67,7 +67,7 @@ public sealed class ProvisionStage(
         var local = await LocalReportAsync(settings, cancellation);
         var outcome = StackWords.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
         string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
-        outcome = outcome.Warn(warnings);
+        outcome = outcome.With([.. stack.Log.Planned]).Warn(warnings);
         return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
     }
 

@@ -7,12 +7,13 @@ namespace Quorum.Stack;
 
 /// <summary>
 /// Reports stack changes. Deletions, replacements, adoptions and repairs are always printed by name. Other changes are counted by resource
-/// type.
+/// type, for logs, dry runs and the report.
 /// </summary>
 internal sealed class StackLog(IProgress<StageProgress> progress)
 {
     private const string Create = "create", Update = "update";
 
+    private readonly List<(string Name, string Line)> _planned = [];
     private bool _restores;
 
     /// <summary>The URNs that this run has adopted.</summary>
@@ -20,6 +21,10 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
 
     /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
     public Dictionary<string, GraphResource> Gone { get; } = [];
+
+    /// <summary>The planned changes, as facts for the report.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Planned =>
+        _planned.GroupBy(each => each.Name, each => each.Line, (name, lines) => KeyValuePair.Create(name, string.Join("; ", lines)));
 
     public void Report(string name, string state, string? detail = null) => progress.Report(StageProgress.Notice(name, state, detail));
 
@@ -57,10 +62,15 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
         {
             var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
-            var lines = steps.Key is Create or Update
+            var isCounted = steps.Key is Create or Update;
+            var lines = isCounted
                 ? [Words.List(kinds.Select(kind => $"{kind.Count()} {kind.Key}"))]
                 : kinds.Select(kind => $"{kind.Key} {Words.List(kind.Order(StringComparer.Ordinal))}");
-            foreach (var line in lines) Report($"{tense} {steps.Key}", line);
+            foreach (var line in lines)
+            {
+                _planned.Add(($"resources to {steps.Key}", line));
+                progress.Report(StageProgress.Notice($"{tense} {steps.Key}", line) with { IsForLogs = isCounted && tense == "will" });
+            }
         }
     }
 

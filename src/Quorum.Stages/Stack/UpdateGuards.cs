@@ -29,7 +29,7 @@ internal static class UpdateGuards
         var unnamed = plan.Blocked.Select(step => step.Name).Except(allowed).ToList();
         if (unnamed.Count > 0)
             throw new StageException(
-                $"The plan was stopped before anything changed. It would destroy protected resources: {Words.List(unnamed)}.",
+                $"The stack update was refused. It would destroy protected resources: {Words.List(unnamed)}.",
                 $"if you mean it: {settings.Consent.Allowing(unnamed)}");
     }
 }

@@ -5,6 +5,7 @@ using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.Moving;
 using Quorum.Rollout;
+using Quorum.Running.Display;
 using Quorum.Smoke;
 using Spectre.Console;
 using Spectre.Console.Rendering;
@@ -46,39 +47,31 @@ public static class StatusView
             Write(console, status);
             return;
         }
-        await console.Live(Screen(status)).Overflow(VerticalOverflow.Crop).Cropping(VerticalOverflowCropping.Bottom)
-            .StartAsync(async live =>
-        {
-            live.Refresh();
-            try
-            {
-                while (true)
-                {
-                    await clock.Delay(every, cancellation);
-                    var now = await read();
-                    if (Terminal.DrawsInPlace(console)) live.UpdateTarget(Screen(now));
-                }
-            }
-            catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
-            {
-                // The last screen stays.
-            }
-        });
 
-        Rows Screen(ClusterStatus seen) => new(
-        [
-            // A screen that is too long loses its last lines, so the problem comes first.
-            .. ProblemLines(seen).Select(line => new Text(line)),
-            .. Parts(console.Profile, seen),
-            new Text($"as of {Durations.Clock(seen.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit", new Style(Color.Grey)),
-        ]);
+        var screen = new LiveScreen(console);
+        try
+        {
+            while (true)
+            {
+                // A screen that is too long loses its last lines, so the problem comes first.
+                var body = ProblemLines(status).Select(line => console.Message(line)).Concat(Parts(console, status));
+                var footer = $"as of {Durations.Clock(status.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit";
+                if (Terminal.DrawsInPlace(console)) screen.Draw(body, footer);
+
+                await clock.Delay(every, cancellation);
+                status = await read();
+            }
+        }
+        catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
+        {
+            // The last screen stays.
+        }
     }
 
     public static void Write(IAnsiConsole console, ClusterStatus status)
     {
-        foreach (var part in Parts(console.Profile, status)) console.Write(part);
-        // Past the layout, which would wrap a command that people copy.
-        foreach (var line in ProblemLines(status)) console.Profile.Out.Writer.WriteLine(line);
+        foreach (var part in Parts(console, status)) console.Write(part);
+        foreach (var line in ProblemLines(status)) console.Say(line);
     }
 
     private static List<string> ProblemLines(ClusterStatus status)
@@ -119,8 +112,9 @@ public static class StatusView
         static string Step(string text) => $"  → {text}";
     }
 
-    private static IEnumerable<IRenderable> Parts(Profile screen, ClusterStatus status)
+    private static IEnumerable<IRenderable> Parts(IAnsiConsole console, ClusterStatus status)
     {
+        var screen = console.Profile;
         var wide = screen.Width >= WideColumns;
         var colour = status.Health switch { HealthStatus.Green => Color.Green, HealthStatus.Yellow => Color.Yellow, _ => Color.Red };
         var copies = status.CopiesAreUnknown ? "copies unknown" : $"{status.Shards} copies, {status.UnassignedShards} unassigned";
@@ -132,7 +126,7 @@ public static class StatusView
         {
             var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
             var shards = string.Join(", ", missing.Take(ShardsShown)) + more;
-            yield return new Text($"without a primary: {shards}: see {Advice.Docs("red")}\n", new Style(Color.Red));
+            yield return console.Message($"without a primary: {shards}: see {Advice.Docs("red")}", Color.Red);
         }
         var alarms = status.Alarms.Take(AlarmsShown).ToList();
         if (status.Alarms.Count > AlarmsShown) alarms.Add($"{status.Alarms.Count - AlarmsShown} more: {Advice.Docs("alarms")}");
@@ -147,15 +141,16 @@ public static class StatusView
         ];
         foreach (var list in lists)
             foreach (var line in list.Lines)
-                yield return new Text($"{list.What}: {line}\n", new Style(list.Colour));
-        if (status.KeptVolumes.Count > 0) yield return new Text($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}\n");
+                yield return console.Message($"{list.What}: {line}", list.Colour);
+        if (status.KeptVolumes.Count > 0)
+            yield return console.Message($"volumes of removed slots: {string.Join(", ", status.KeptVolumes)}");
         foreach (var age in status.Snapshots)
-            yield return new Text($"snapshots: {age.Describe(status.At)}\n", new Style(age.IsInTime ? Color.Default : Color.Yellow));
-        if (status.Kibana is { } kibana) yield return new Text($"Kibana: {kibana}\n");
+            yield return console.Message($"snapshots: {age.Describe(status.At)}", age.IsInTime ? Color.Default : Color.Yellow);
+        if (status.Kibana is { } kibana) yield return console.Message($"Kibana: {kibana}");
         if (status.Endings.FirstOrDefault(ending => !ending.IsDue(status.At)) is { } next)
-            yield return new Text($"next deadline: {next.Describe(status.At)}\n");
-        if (status.Deployed is { } deployed) yield return new Text($"deployed: {deployed}\n");
-        if (status.LastRoll.Length > 0) yield return new Text($"last roll: {status.LastRoll}\n");
+            yield return console.Message($"next deadline: {next.Describe(status.At)}");
+        if (status.Deployed is { } deployed) yield return console.Message($"deployed: {deployed}");
+        if (status.LastRoll.Length > 0) yield return console.Message($"last roll: {status.LastRoll}");
     }
 
     /// <summary>The fullest table that fits the screen, because a table that is too wide breaks its cells.</summary>
@@ -182,7 +177,7 @@ public static class StatusView
             (false, true) => TableBorder.Simple,
             _ => TableBorder.Ascii2,
         });
-        var roles = wide ? "Roles, * votes" : "Roles";
+        var roles = wide ? "Roles (*voter)" : "Roles";
         string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];
         foreach (var column in columns.Except(dropped))
             table.AddColumn(new TableColumn(column) { Padding = new Padding(wide ? 1 : 0, 0) }.NoWrap());

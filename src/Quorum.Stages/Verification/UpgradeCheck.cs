@@ -69,7 +69,7 @@ public sealed class UpgradeCheck(StageContext context)
         {
             try
             {
-                if (await question() is { } answer) list.AppendLine($"[OK] {answer}");
+                if (await question() is { } answer) list.AppendLine($"[OK] version check: {answer}");
             }
             catch (StageException refused)
             {

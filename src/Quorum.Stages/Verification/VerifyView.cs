@@ -1,28 +1,35 @@
+using Quorum.Running.Display;
 using Quorum.Smoke;
 using Quorum.Verification;
 using Spectre.Console;
 
 namespace Quorum.Reporting;
 
-/// <summary>The result of Verify as a tree: a branch for each group, a leaf for each check, and the remedy below each failed one.</summary>
+/// <summary>Lists Verify's checks by group, with the next step below each failed check.</summary>
 public static class VerifyView
 {
+    private const int MarkWidth = 6;
+
     public static void Write(IAnsiConsole console, string title, VerifyResult result)
     {
-        var tree = new Tree(Markup.Escape(title));
+        console.Say(title);
         foreach (var group in result.Checks.GroupBy(check => check.Group))
         {
-            var branch = tree.AddNode(Markup.Escape(group.Key));
+            console.Say($"  {group.Key}");
             foreach (var check in group)
             {
-                var leaf = branch.AddNode(
-                    $"[{Colour(check.Verdict)}]{Markup.Escape(check.Mark)}[/] "
-                        + $"{Markup.Escape($"{check.Name}: {check.Evidence}")}");
-                if (check.Remedy.Length > 0) leaf.AddNode(Markup.Escape($"→ {check.Remedy}"));
+                var mark = $"    {check.Mark,-MarkWidth} ";
+                console.SayWithColour($"{mark}{check.Name}: {check.Evidence}", check.Mark, Colour(check.Verdict), indent: mark.Length);
+                foreach (var step in check.Remedy.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+                    console.Say($"{new string(' ', mark.Length)}→ {step}");
             }
         }
-        console.Write(tree);
     }
 
-    private static string Colour(Verdict verdict) => verdict switch { Verdict.Pass => "green", Verdict.Fail => "red", _ => "grey" };
+    private static Color Colour(Verdict verdict) => verdict switch
+    {
+        Verdict.Pass => Color.Green,
+        Verdict.Fail => Color.Red,
+        _ => Color.Grey,
+    };
 }

@@ -1,11 +1,37 @@
+using System.Text.RegularExpressions;
 using Quorum.Settings;
 
 namespace Build.Tests.Documents;
 
-/// <summary>The sample files in the README work exactly as they are written.</summary>
+/// <summary>The README's sample files work exactly as they are written, and its sample output is what a run prints.</summary>
 public sealed class FrontPageTests
 {
     private readonly IReadOnlyDictionary<string, string> _files = new Page("README.md").Files;
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.EveryCommit, "each new resource changes the sample")]
+    public async Task Output_OfTheReadme_IsWhatAFirstDeployPrints()
+    {
+        await using var copy = new RepositoryCopy();
+        var usualPort = copy.Parameter("LocalPort");
+        copy.Configure(("LocalPort", $"{copy.Port}"));
+        var withoutDocker = new Dictionary<string, string?>
+        {
+            ["DOCKER_HOST"] = $"unix://{copy.At("no.sock")}",
+            ["QUORUM_PROGRESS"] = null,
+        };
+        var sample = Regex.Match(new Page("README.md").Text, @"\$ \./build\.sh Deploy\n(?: {4}(.+)\n)+").Groups[1].Captures;
+
+        var deploy = await copy.RunWithAsync(withoutDocker, ["Deploy"]);
+
+        // This output is redirected, so it also has the resource types and the periodic progress, which a terminal does not keep.
+        var printed = deploy.Lines.Where(line => line.Length > 0 && !Regex.IsMatch(line, @"^\d\d:\d\d:\d\d (?!warning)"));
+        Assert.Contains("3 NatGateway", deploy.Output);
+        Assert.Equal(Comparable(sample.Select(line => line.Value)), Comparable(printed).Replace($":{copy.Port}", $":{usualPort}"));
+
+        static string Comparable(IEnumerable<string> lines) => Regex.Replace(string.Join('\n', lines), @" +(\d+ m )?[\d.]+ s  ", " TIME ");
+    }
 
     [Fact]
     public void Profile_OfTheReadme_IsAClusterOnAws()

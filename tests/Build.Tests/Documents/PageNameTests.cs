@@ -58,7 +58,8 @@ public sealed class PageNameTests
     [Fact]
     public void Options_OfAllPages_Exist()
     {
-        string[] others = ["help", "profile", "root", "skip", "shell-completion", "name", "workflows-repository", "workflows-commit"];
+        string[] others =
+            ["help", "profile", "root", "skip", "verbosity", "shell-completion", "name", "workflows-repository", "workflows-commit"];
         var options = BuildSchema.Parameters.Keys.Select(InputProblem.Kebab).Concat(others).ToHashSet();
         AssertAllKnown(page => Found(page, @"`(?:[A-Z]\w+ )?--([a-z-]+)"), options.Contains);
     }

@@ -87,7 +87,7 @@ public sealed class GrowthTests
 
     [Fact]
     public void Forecast_WithUnderTwoDaysOfData_ReportsTooLittleData() => Assert.Equal(
-        ["data: 40 % used; no forecast: 2 days of metrics are needed, but only 47 hours of the last week had data"],
+        ["data: 40 % used; no forecast: 2 days of metrics are needed, but the last week has only 47 hours"],
         Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
 
     [Fact]

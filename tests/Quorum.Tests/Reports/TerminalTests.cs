@@ -117,15 +117,20 @@ public sealed class TerminalTests : IDisposable
         var terminal = AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(_output), Enrichment = { UseDefaultEnrichers = false } });
         (terminal.Profile.Width, terminal.Profile.Height) = (80, 24);
         (terminal.Profile.Capabilities.Interactive, terminal.Profile.Capabilities.Ansi) = (true, true);
+        const string command = "./build.sh Deploy --volume-size 200 --profile production --cluster-name search-production";
         var status = SampleReport.Of().After! with
         {
             Remarks = [.. Enumerable.Repeat("a remark", 20)],
-            Problem = new("disk", "the indices are read-only", "a disk is full", "raise VolumeSize", "disk-full"),
+            Problem = new("disk", "the indices are read-only", "a disk is full", $"raise VolumeSize: {command}", "disk-full"),
         };
 
         await StatusView.WatchAsync(terminal, () => Task.FromResult(status), TimeSpan.Zero, new ManualClock(), new(canceled: true));
 
         Assert.Matches(@"\A[^\n]*problem: the indices are read-only(?s).*raise VolumeSize.*es-a1", _output.ToString());
+        Assert.Contains(command, _output.ToString());
+
+        // The command takes two of the 24 rows, and the cursor takes one.
+        Assert.Equal(22, _output.ToString().Count(character => character == '\n'));
     }
 
     [Fact]

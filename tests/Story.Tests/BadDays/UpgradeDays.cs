@@ -15,7 +15,7 @@ internal static class UpgradeDays
         new("upgrade-taken-up", "an upgrade is taken up again after its canary failed", FailAtTheCanaryAsync)
         {
             Begins = "Deploy",
-            Prints = ["acknowledged writes meanwhile, none lost"],
+            Prints = ["test writes acknowledged, none lost"],
             NeverPrints = ["WITHOUT A WRITE PROOF"],
         },
     ];

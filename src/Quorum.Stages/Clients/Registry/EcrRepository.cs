@@ -34,6 +34,7 @@ public sealed class EcrRepository(IAmazonECR ecr, QuorumSettings settings)
     {
         var changes = new List<string>();
         var repository = await FindAsync(cancellation);
+        var isNew = repository is null;
         if (repository is null)
         {
             var request = new CreateRepositoryRequest
@@ -50,7 +51,7 @@ public sealed class EcrRepository(IAmazonECR ecr, QuorumSettings settings)
                 request.EncryptionConfiguration = new() { EncryptionType = EncryptionType.KMS, KmsKey = key };
 
             repository = (await ecr.CreateRepositoryAsync(request, cancellation)).Repository;
-            changes.Add("repository created");
+            changes.Add("created the repository");
         }
 
         if (repository.ImageTagMutability != ImageTagMutability.IMMUTABLE_WITH_EXCLUSION
@@ -63,20 +64,20 @@ public sealed class EcrRepository(IAmazonECR ecr, QuorumSettings settings)
                 ImageTagMutabilityExclusionFilters = Exclusions,
             };
             await ecr.PutImageTagMutabilityAsync(request, cancellation);
-            changes.Add("tags made immutable");
+            changes.Add("made the tags immutable");
         }
 
         if (repository.ImageScanningConfiguration?.ScanOnPush != true)
         {
             await ecr.PutImageScanningConfigurationAsync(
                 new() { RepositoryName = _name, ImageScanningConfiguration = Scanning }, cancellation);
-            changes.Add("scan on push switched on");
+            changes.Add("enabled scan on push");
         }
 
         if (!LifecyclePolicy.IsSame(await PolicyAsync(cancellation)))
         {
             await ecr.PutLifecyclePolicyAsync(new() { RepositoryName = _name, LifecyclePolicyText = LifecyclePolicy.Text }, cancellation);
-            changes.Add("lifecycle policy set");
+            if (!isNew) changes.Add("set the lifecycle policy");
         }
 
         return (repository.RepositoryUri, changes);

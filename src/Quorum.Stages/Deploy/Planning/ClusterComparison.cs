@@ -69,6 +69,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Others = [.. expiries.Effects(changesFolder: declared.Changes)],
             Differences = next.Changes(),
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
+            Notes = [.. declared.Notes, .. roll.Notes],
             Basis = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",
         };
     }

@@ -28,6 +28,9 @@ public sealed record DeploymentPlan(
 
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
+    /// <summary>The warnings and advice from the sections. A brief plan leaves out the sections, but still prints these lines.</summary>
+    internal IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>A sentence on what the checkout was compared with.</summary>
     internal string? Basis { get; init; }
 

@@ -37,6 +37,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             Refusal = refusal,
             Administrator = _checkout.ForAnAdministrator(facts.Stack?.Steps ?? []),
             Warnings = [.. revertWarnings, .. warnings, .. ofTheProfile, .. unused],
+            Notes = [.. _checkout.ImageWarnings, .. facts.Infra.BrokenPolicies, .. facts.Notes],
             Basis = facts.Basis,
             Differences = facts.Differences,
         };

@@ -22,13 +22,16 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
-        run.Output.Say(text.ForTerminal());
+
+        // A job's log always gets the complete plan, because its reader cannot add an option.
+        var isBrief = plan is { Effects: [], Refusal: null } && !run.Output.IsVerbose && !github.IsActive;
+        run.Output.Say(isBrief ? text.Brief() : text.ForTerminal());
 
         run.Context.Artifacts.WriteJson("plan.json", plan.Kept, PlanJson.Default.KeptPlan);
         var picture = run.Context.Artifacts.WriteText("topology.mmd", plan.Mermaid);
 
         // Repeat the headline, because a long plan has scrolled it off the screen.
-        run.Output.Say($"{text.Headline}; topology as Mermaid in {Path.GetRelativePath(Root, picture)}");
+        if (!isBrief) run.Output.Say($"A Mermaid diagram of the cluster is in {Path.GetRelativePath(Root, picture)}\n{text.Headline}");
 
         if (github.IsActive) github.AppendSummary(text.ForSummary());
         if (plan.Refusal is not null) throw plan.Refusal;

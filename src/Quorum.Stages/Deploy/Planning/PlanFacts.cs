@@ -46,6 +46,9 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     /// <summary>The refusals and the warnings.</summary>
     public IReadOnlyList<Problem> Problems { get; init; } = [];
 
+    /// <inheritdoc cref="Pipeline.DeploymentPlan.Notes"/>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
     /// <summary>A note on what the plan could not compare or check.</summary>
     public string? Basis { get; init; }
 

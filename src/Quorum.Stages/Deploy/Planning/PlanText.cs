@@ -43,13 +43,27 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         }
     }
 
+    private IEnumerable<string> Opening
+    {
+        get
+        {
+            yield return Headline;
+            foreach (var line in Lines) yield return $"  {line}";
+            foreach (var warning in Warnings) yield return $"warning: {warning}";
+            if (plan.Basis is not null) yield return plan.Basis;
+        }
+    }
+
+    /// <summary>Returns the plan without its sections, but with all warnings and everything that was not checked.</summary>
+    public string Brief()
+    {
+        var lines = Opening.Union(plan.Notes.Where(note => note.Length > 0));
+        return string.Join('\n', lines.Append($"To see the complete plan: {Advice.Again.With("--verbosity", "verbose")}"));
+    }
+
     public string ForTerminal()
     {
-        var text = new StringBuilder($"{Headline}\n");
-        foreach (var line in Lines) text.Append($"  {line}\n");
-        foreach (var warning in Warnings) text.Append($"warning: {warning}\n");
-        if (plan.Basis is not null) text.Append($"{plan.Basis}\n");
-
+        var text = new StringBuilder().AppendJoin('\n', Opening).Append('\n');
         foreach (var (title, section) in Sections)
             text.Append($"\n{title}\n{new string('─', title.Length)}\n{section.TrimEnd()}\n");
         return text.ToString();

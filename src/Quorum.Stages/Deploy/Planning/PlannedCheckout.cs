@@ -20,6 +20,9 @@ internal sealed class PlannedCheckout(StageContext context)
 
     public ClusterDeclarations Declarations { get; } = new(context);
 
+    public IEnumerable<string> ImageWarnings =>
+        Image.Source.Warnings.Concat(Image.Kibana?.Source.Warnings ?? []).Select(warning => $"warning: {warning}");
+
     private QuorumSettings Settings => context.Settings;
 
     /// <summary>Returns the data to save for comparison with a later plan.</summary>
@@ -43,11 +46,7 @@ internal sealed class PlannedCheckout(StageContext context)
         return infra with { Prices = prices };
     }
 
-    public string WithWarnings(string image)
-    {
-        var warnings = Image.Source.Warnings.Concat(Image.Kibana?.Source.Warnings ?? []);
-        return image + string.Concat(warnings.Select(warning => $"\n  warning: {warning}"));
-    }
+    public string WithWarnings(string image) => string.Join("\n  ", ImageWarnings.Prepend(image));
 
     /// <summary>
     /// Returns a warning about the resources that the deploy role has no permission to change. Returns null if there are none, or if the

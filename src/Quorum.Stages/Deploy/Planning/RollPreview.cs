@@ -45,6 +45,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// </summary>
     public string? Held { get; private init; }
 
+    /// <summary>The lines that matter even if nothing rolls: outdated instances and skipped rules. A line may be empty.</summary>
+    public IReadOnlyList<string> Notes { get; private init; } = [];
+
     /// <summary>The rule that would halt the roll before any node is stopped.</summary>
     public Finding? Halt { get; init; }
 
@@ -139,11 +142,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var text = Describe(roll, changes);
         foreach (var line in lives?.Planned(rolls: roll is { NothingToDo: false }) ?? []) text += $"{line}\n";
-        if (types.Count == 0)
-        {
-            var oldInstances = await cluster.Site.OnOldInstancesAsync(cancellation);
-            if (oldInstances.Length > 0) text += $"{oldInstances}\n";
-        }
+        var oldInstances = types.Count == 0 ? await cluster.Site.OnOldInstancesAsync(cancellation) : "";
+        if (oldInstances.Length > 0) text += $"{oldInstances}\n";
 
         if (roll?.Refusal is { } unfit)
             refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
@@ -176,6 +176,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         return new(text, rolls, cluster, refusal)
         {
             Restarts = restarts,
+            Notes = [oldInstances, roll?.SkippedRules ?? ""],
             Halt = keepsShape ? roll?.Halt : null,
             Wait = roll?.Steps.FirstOrDefault(step => step.TakesDown)?.Blocked,
         };

@@ -13,9 +13,12 @@ namespace Quorum.Registry;
 public sealed record PushResult(string? Digest, int Pushed, int Present, int Attempts = 1)
 {
     /// <summary>Podman says nothing about layers.</summary>
-    private string What => Pushed + Present == 0
-        ? "the image"
-        : $"{Words.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} already in ECR";
+    private string What => (Pushed, Present) switch
+    {
+        (0, 0) => "the image",
+        (_, 0) => Words.Count(Pushed, "layer"),
+        _ => $"{Words.Count(Pushed, "layer")}, {Present} {(Present == 1 ? "was" : "were")} already in ECR",
+    };
 
     public string Describe() => $"pushed {What}{(Attempts > 1 ? $", in {Attempts} attempts" : "")}";
 }

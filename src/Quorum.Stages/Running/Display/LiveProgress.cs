@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using Quorum.Foundation;
+using Quorum.Running.Display;
 using Spectre.Console;
 
 namespace Quorum.Reporting;
@@ -60,6 +61,8 @@ public sealed class LiveProgress : IProgress<StageProgress>
 
     public void Report(StageProgress value)
     {
+        if (value.IsForLogs && !_everything && _console.IsTerminal()) return;
+
         // Redact before the layout, which may truncate a secret so that it no longer matches.
         if (value.Detail is { } detail) value = value with { Detail = Redaction.Shared.Apply(detail) };
         lock (_lock)
@@ -123,13 +126,11 @@ public sealed class LiveProgress : IProgress<StageProgress>
             ? wait.Describe(now - began) with { Detail = _latest is null || _reported < began ? null : _latest.Detail ?? State(_latest) }
             : null;
 
-    // The line is written directly, because the console would wrap it.
     private void Print(StageProgress value, DateTimeOffset now)
     {
         _lastPrinted = now;
         var more = string.Join(", ", new[] { Flat(value.Detail), value.Left ?? "" }.Where(part => part.Length > 0));
-        _console.Profile.Out.Writer.WriteLine(
-            $"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");
+        _console.Say($"{Durations.Clock(now)} {value.Item}: {State(value)}{(more.Length > 0 ? $" ({more})" : "")}");
     }
 
     private async Task<T> LiveAsync<T>(LiveDisplayContext live, Func<LiveProgress, Task<T>> work)

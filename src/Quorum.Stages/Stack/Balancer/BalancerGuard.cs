@@ -16,7 +16,7 @@ internal static class BalancerGuard
 {
     public const string Name = "balancer";
 
-    private const string Stopped = "The plan was stopped before anything changed. It would replace the load balancer";
+    private const string Stopped = "The stack update was refused. It would replace the load balancer";
 
     /// <summary>Returns the stack's endpoint service in front of the balancer, or null.</summary>
     public static GraphResource? ServiceIn(ResourceGraph stack)

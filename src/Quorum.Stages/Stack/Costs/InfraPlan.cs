@@ -56,6 +56,8 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <summary>Whether the stack's outputs differ. The later stages read them.</summary>
     internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
 
+    internal IEnumerable<string> BrokenPolicies => Findings.Select(finding => $"Policy broken: {finding}");
+
     private ResourceGraph? Before { get; init; }
 
     private string PriceChange => Bill.RenderChange(Before ?? Billed, Billed, Prices);
@@ -78,7 +80,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
             .Append('\n');
         const string meaning = "These are Quorum's rules for a stack, e.g. nothing is public and everything is encrypted.";
         if (Findings.Count == 0) text.Append($"Policies: {GraphPolicies.All.Count} checked, none broken. {meaning}\n");
-        foreach (var finding in Findings) text.Append($"Policy broken: {finding}\n");
+        foreach (var line in BrokenPolicies) text.Append($"{line}\n");
         return text.ToString();
     }
 

@@ -24,7 +24,8 @@ public static class PlanTree
     private static void Component(
         StringBuilder text, GraphResource component, ILookup<string?, GraphResource> children, string head, string indent)
     {
-        text.Append(head).Append(component.Name).Append("  ").Append(Count(component, children)).Append('\n');
+        var unit = component.Parent is null ? " resources" : "";
+        text.Append($"{head}{component.Name}  {Count(component, children)}{unit}\n");
         var kinds = children[component.Urn]
             .Where(child => child.Custom)
             .GroupBy(child => Kind(child.Type))

@@ -38,7 +38,7 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
             remedy = $"set \"natGateways\": \"one\" in {InfraOptions.Parameter}, so that one gateway serves all zones\nor {remedy}";
 
         throw new StageException(
-            $"The plan was stopped before anything changed. Its NAT gateways need {Words.Count(needed, "Elastic IP")}, "
+            $"The stack update was refused. Its NAT gateways need {Words.Count(needed, "Elastic IP")}, "
                 + $"but the account already uses {used} of its quota of {quota} in {region}.",
             remedy);
     }

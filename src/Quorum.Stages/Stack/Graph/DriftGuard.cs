@@ -55,7 +55,7 @@ public static class DriftGuard
         var findings = Check(plan, allowed);
         if (findings.Count == 0) return;
         throw new StageException(
-            "The plan was stopped before anything changed. It would destroy resources that cannot be "
+            "The stack update was refused. It would destroy resources that cannot be "
                 + $"restored:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
             $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
@@ -67,7 +67,7 @@ public static class DriftGuard
         var changes = ByHand(plan);
         if (changes.Count == 0) return;
         throw new StageException(
-            "The plan was stopped before anything changed. The deploy role may not change permissions, keys or snapshot storage, "
+            "The stack update was refused. The deploy role may not change permissions, keys or snapshot storage, "
                 + $"so an administrator must apply these changes:{Environment.NewLine}"
                 + string.Join(Environment.NewLine, changes.Select(step => $"  {step.Operation} {step.Type} {step.Name}")),
             $"Log in as an administrator of the account and run {Advice.ProvisionInfra.With("--profile", profile)}; then run the "

@@ -10,7 +10,7 @@ namespace Quorum.Stack.Graph;
 /// <summary>Refuses option changes that would break an existing cluster. <c>--allow</c> cannot override these checks.</summary>
 internal static class FixedOptions
 {
-    private const string Stopped = "The plan was stopped before anything changed.";
+    private const string Stopped = "The stack update was refused.";
 
     public static void RequirePathToStay(IEnumerable<PlannedStep> plan)
     {

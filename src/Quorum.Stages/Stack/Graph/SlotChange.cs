@@ -14,7 +14,7 @@ public sealed record SlotChange(
     private const string KeepThem =
         "keep the volumes: do not list them in --allow, and undo any change of zones or of the encryption key";
 
-    private const string Stopped = "The plan was stopped before anything changed.";
+    private const string Stopped = "The stack update was refused.";
     private const int ShardsNamed = 20;
 
     private string Names => string.Join(", ", Leaving);

@@ -69,7 +69,7 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
 
         var letters = Words.List(Undeclared.Select(zone => zone.Letter));
         throw new StageException(
-            $"The plan was stopped before anything changed. Zones {letters} are no longer declared, "
+            $"The stack update was refused. Zones {letters} are no longer declared, "
                 + "but the VPC has enough addresses to keep only one undeclared zone.",
             $"replace one zone at a time, and delete the old zone before you replace the next: {Advice.Docs("zone-lost")}");
     }

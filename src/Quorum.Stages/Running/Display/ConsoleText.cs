@@ -1,0 +1,51 @@
+using Quorum.Foundation;
+using Spectre.Console;
+using Spectre.Console.Rendering;
+
+namespace Quorum.Running.Display;
+
+/// <summary>Writes messages without the layout of Spectre.Console, which would put line breaks into long words and commands.</summary>
+internal static class ConsoleText
+{
+    public static bool IsTerminal(this IAnsiConsole console) => console.Profile.Capabilities.Interactive;
+
+    /// <summary>Wraps text for a terminal. A log keeps its long lines, so that it can be searched.</summary>
+    public static string Fit(this IAnsiConsole console, string text, int? indent = null)
+    {
+        if (!console.IsTerminal()) return text;
+
+        // Redact first, because a secret that contains a space would no longer match after wrapping.
+        return WordWrap.Apply(Redaction.Shared.Apply(text), console.Profile.Width, indent);
+    }
+
+    public static void Say(this IAnsiConsole console, string text) => console.Print(console.Fit(text));
+
+    /// <summary>Writes a line without wrapping it.</summary>
+    public static void Print(this IAnsiConsole console, string line)
+    {
+        // WriteLine would let GitHub Actions interpret the line as a workflow command (see RunnerSafeWriter).
+        var writer = console.Profile.Out.Writer;
+        writer.Write(line + writer.NewLine);
+    }
+
+    /// <summary>Writes a message in which the first occurrence of <paramref name="word"/> has a colour.</summary>
+    public static void SayWithColour(this IAnsiConsole console, string text, string word, Color colour, int indent)
+    {
+        var around = console.Fit(text, indent).Split(word, 2);
+        if (around is [var before, _]) console.Write(new Verbatim([new(before), new(word, new Style(colour))]));
+        console.Print(around[^1]);
+    }
+
+    /// <summary>Returns a message as a part of a larger screen.</summary>
+    public static IRenderable Message(this IAnsiConsole console, string text, Color? colour = null)
+    {
+        var lines = console.Fit(text).ReplaceLineEndings("\n").Split('\n');
+        return new Verbatim([.. lines.SelectMany(line => new[] { new Segment(line, new Style(colour)), Segment.LineBreak })]);
+    }
+}
+
+/// <summary>Text that is already laid out.</summary>
+internal sealed class Verbatim(IReadOnlyList<Segment> segments) : Renderable
+{
+    protected override IEnumerable<Segment> Render(RenderOptions options, int maxWidth) => segments;
+}

@@ -1,0 +1,34 @@
+using Quorum.Running.Display;
+
+namespace Quorum.Tests.Reports;
+
+public sealed class WordWrapTests
+{
+    [Theory]
+    [InlineData("./build.sh Deploy --allow es-a1,es-b1 --dry-run --profile prod")]
+    [InlineData("./build.sh Docs disk-full")]
+    [InlineData("""./build.sh Curl '/a?b' --curl-body '{"a": 1, "b": "c d"}' --confirm prod""")]
+    [InlineData("""PUT /books/_settings {"index.number_of_replicas": 1}""")]
+    [InlineData("git switch --detach 3f9c21ab && ./build.sh Deploy --profile prod")]
+    [InlineData("AWS_SHARED_CREDENTIALS_FILE='/a b/key' aws ssm delete-parameters --names /a /b")]
+    [InlineData("eval \"$(aws configure export-credentials --format env)\"")]
+    public void Command_AtAnyWidth_StaysOnOneLine(string command)
+    {
+        var text = $"  → if the slot's disk is full, run {command}, and then check the cluster's health again";
+        foreach (var width in Enumerable.Range(40, 81))
+        {
+            var lines = WordWrap.Apply(text, width).Split(Environment.NewLine);
+
+            Assert.Single(lines, line => line.Contains(command));
+            Assert.DoesNotContain(lines, line => line.Length > width && line != $"{command},");
+            Assert.Equal(text.Trim(), string.Join(' ', lines.Select(line => line.Trim())));
+        }
+    }
+
+    [Theory]
+    [InlineData("why: one two three four", "why: one two three\n  four")]
+    [InlineData("  → one two three four", "  → one two three\n    four")]
+    [InlineData("│  └─ Vpc, Subnet × 6", "│  └─ Vpc,\n│     Subnet × 6")]
+    public void ContinuationLine_IsIndented(string text, string expected) =>
+        Assert.Equal(expected, WordWrap.Apply(text, 20).ReplaceLineEndings("\n"));
+}
