@@ -6,8 +6,8 @@ namespace Quorum.Foundation;
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
     /// <summary>
-    /// The words between a dry run and the real command. A dry run is advised when no commit matches the deployed files, because any
-    /// deployment may then introduce changes.
+    /// The words that join two commands in a piece of advice: a dry run, then the real run. Quorum advises the dry run when no commit
+    /// matches the deployed files, because deploying any commit may then introduce changes.
     /// </summary>
     public const string DryRunFirst = "and if its plan is what you expect";
 
@@ -22,7 +22,8 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     public string? Here { get; init; }
 
     /// <summary>
-    /// Whether the user's checkout contains the stack's commit. If so, a deployment from it need not skip ProvisionInfra.
+    /// Whether the user's checkout contains the commit from which the stack was deployed. If so, the advised command can include
+    /// ProvisionInfra without reverting the stack.
     /// </summary>
     public bool HasTheStackHere { get; init; }
 

@@ -67,7 +67,7 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
 }
 
 /// <summary>
-/// Stops a run that is near its deadline. Like Ctrl+C, this does not mean that the work failed, so it is converted to a
+/// Stops a run that is near its deadline. The running command treats this exception like Ctrl+C, not as a failure. It is converted to a
 /// <see cref="StageException"/> only after the command has stopped.
 /// </summary>
 internal sealed class OutOfTimeException(string message) : Exception(message)

@@ -14,7 +14,7 @@ public static class HaltReason
 
     // No revision brings an AMI back: the launch template does.
     private static readonly string FormerAmi =
-        $"If the new AMI, instance type or user data is the cause, pin the previous one in the profile "
+        $"If the new AMI, instance type or user data is the cause, set its previous value in the profile "
         + $"(for an AMI, set \"amiId\" in InfraOptions), run {Advice.ProvisionInfra}, then run {Advice.RefreshInstances}";
 
     private static string LogsOf(RollView view, int slot) =>
@@ -31,7 +31,8 @@ public static class HaltReason
         "elasticsearch-unreadable",
         $"Elasticsearch cannot be read: {why}",
         $"if only the connection is broken, check how this machine reaches the cluster (--cluster-access direct or ssm) and run again. "
-            + $"If the cluster itself went down in a roll, roll back without querying it: {Advice.Rollback.With("--ecs-alone")}");
+            + $"If the cluster itself went down in a roll, roll back without querying Elasticsearch: "
+            + $"{Advice.Rollback.With("--ecs-alone")}");
 
     public static Finding InstancesUnreadable(string why) => new(
         "instances-unreadable",
@@ -79,7 +80,7 @@ public static class HaltReason
     public static Finding OldAmongNew(RollView view, int slot) => new(
         OldAmongNewName,
         $"{view.NameOf(slot)} would join with Elasticsearch {view.Ecs.Slots[slot].Version}, "
-            + "but every node of the cluster runs a newer version and refuses it: the rollback cannot finish",
+            + "but every node of the cluster runs a newer version and refuses older nodes: the rollback cannot finish",
         $"to resume the upgrade, starting with {view.NameOf(slot)}, run {Advice.Deploy}");
 
     /// <param name="slot">The first slot that is not in the cluster; -1 when all are.</param>
@@ -158,7 +159,7 @@ public static class HaltReason
             $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
                 + $"(expected {view.Goal.Slots[slot].Launch?.InWords}; time limit {Words.Span(view.Policy.InstanceBudget)})",
             $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
-                + $"run again after an instance has registered with ECS, which starts {view.NameOf(slot)} automatically. {FormerAmi}");
+                + $"run again after an instance has registered with ECS (ECS then starts {view.NameOf(slot)} automatically). {FormerAmi}");
     }
 
     public static Finding InstanceCameBehind(RollView view, int slot)

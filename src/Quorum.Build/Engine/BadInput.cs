@@ -11,7 +11,7 @@ using Quorum.Settings;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Reports invalid input before any target runs. GitHub Actions is notified here too, because no target has failed yet.
+/// Reports invalid input before any target runs. It also reports the error to GitHub Actions, because no failing target will do so.
 /// </summary>
 internal static class BadInput
 {
@@ -61,7 +61,7 @@ internal static class BadInput
         // If --skip names a target that cannot be skipped, Nuke ignores the name and runs every target.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
         var expected = possible.Count == 0
-            ? "this run has no other target"
+            ? "this run has no target that can be skipped"
             : $"expected one of {string.Join(", ", possible)}";
         var unskippable = input.Items(BuildShape.Skip).Except(possible);
 

@@ -86,7 +86,9 @@ internal sealed class BuildSession
     /// <summary>Adds a line that is printed after all other output, e.g. the test counts.</summary>
     public void PrintLast(string line) => _last.Add(line);
 
-    /// <summary>Returns whether an outcome deserves a report. Merely starting the embedded AWS for a read-only command does not.</summary>
+    /// <summary>
+    /// Returns whether to write a report for an outcome. False if it only started the embedded AWS for a read-only command.
+    /// </summary>
     private bool IsWorthAReport(StageOutcome outcome) =>
         !_hasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
 

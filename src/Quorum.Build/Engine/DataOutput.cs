@@ -22,8 +22,8 @@ internal static class DataOutput
         Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
 
     /// <summary>
-    /// Redirects all other output to standard error if the run prints machine-readable data. GitHub Actions also reads workflow commands
-    /// from standard error.
+    /// If the run prints machine-readable data, redirects all other output to standard error. Workflow commands still work, because GitHub
+    /// Actions reads them from both streams.
     /// </summary>
     public static void ReserveFor(BuildInput input)
     {

@@ -5,7 +5,7 @@ using static Quorum.Rollout.Rules.RuleAdvice;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Finds every reason to refuse a reshaping before it begins. A cluster that only grows is never refused.
+/// Finds every reason to refuse removing slots or changing their roles, before the change begins. Adding slots is never refused.
 /// </summary>
 internal static class Refusals
 {
@@ -27,12 +27,12 @@ internal static class Refusals
     }
 
     /// <summary>
-    /// Refuses a version change while slots leave or change roles. Elasticsearch moves no shard to an older node, so shards could not
-    /// return to the drained slots.
+    /// Refuses a deployment that changes the Elasticsearch version and also removes slots or changes their roles. Elasticsearch never moves
+    /// a shard to a node with an older version, so shards could not return to the drained slots.
     /// </summary>
     private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
     {
-        // Slots that are permanently down must not prevent an upgrade from finishing.
+        // Allow an upgrade to remove slots that are already down. Otherwise a permanently lost slot would block the upgrade.
         if (view.Changing.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
 
         var wanted = view.Shape.Declared.Slots[0].Version;

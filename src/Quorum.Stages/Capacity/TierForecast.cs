@@ -104,7 +104,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         var left = DaysUntil(limit);
         if (left is null || left >= days) return false;
 
-        // Ignore the forecast if data may be deleted again, unless the limit is already reached.
+        // If a recent deletion freed most of the growth, the forecast is unreliable. Report only a limit that is already reached.
         return left == 0 || !Growth!.MayShrinkAgain;
     }
 

@@ -48,7 +48,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         if (slots.Count == 0) return;
         throw new StageException(
             $"Nothing was changed: the certificate or key of {string.Join(", ", slots.Select(slot => slot.Name))} is missing in SSM.",
-            $"create it again with {Advice.ProvisionInfra}");
+            $"to recreate the missing certificate or key, run {Advice.ProvisionInfra}");
     }
 
     /// <summary>
@@ -76,7 +76,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         var keyName = names.Key(generation, slot.Name);
         var certificateIsThere = there.Contains(names.Certificate(generation, slot.Name));
         if (certificateIsThere && there.Contains(keyName)) return;
-        // The key comes first, so that there is no certificate without a key. An existing key is used, never replaced.
+        // Store the key first, so that SSM never has a certificate without its key. An existing key is reused, never replaced.
         var identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now);
         if (!await store.WriteSecretAsync(keyName, identity.KeyPem, overwrite: false, cancellation))
             identity = ca.Issue(slot.Name, DnsNames(slot), Addresses(slot), clock.Now, await store.ReadAsync(keyName, cancellation));
@@ -122,7 +122,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// <returns>Null when the new CA's key is not in SSM.</returns>
     internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
     {
-        // The new CA becomes the current CA at the end of the second roll, so check both parameters.
+        // A rotation moves the new CA from the "next CA" parameter to the "current CA" parameter after its second roll, so check both.
         var pem = await store.ReadAsync(names.NextCa, cancellation) ?? await store.ReadAsync(names.CurrentCa, cancellation);
         if (pem is null) return null;
 
@@ -141,8 +141,8 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>
-    /// Creates the missing password of <c>elastic</c> immediately, because no task starts without it. An existing cluster does not know
-    /// this password yet, so it is also stored as the next password, which <see cref="ClusterUsers"/> applies later.
+    /// Creates the missing password of the user <c>elastic</c> in SSM, because no task starts without that parameter. An existing cluster
+    /// still expects the old password, so the new one is also stored as a pending change, which <see cref="ClusterUsers"/> applies later.
     /// </summary>
     private async Task<bool> CreateElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
     {
@@ -199,7 +199,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             pem
                 ?? throw new StageException(
                     $"The CA's key is gone ({names.CurrentCa}), so no certificate can be issued for a new slot.",
-                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add them again"));
+                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add the new slots again"));
     }
 
     private IEnumerable<string> DnsNames(SlotOutputs slot) =>

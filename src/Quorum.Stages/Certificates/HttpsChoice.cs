@@ -8,15 +8,19 @@ namespace Quorum.Certificates;
 internal enum HttpsChange { None, Switched, WaitsForClients }
 
 /// <summary>
-/// Chooses the certificate that the next roll installs on port 9200. Nodes read a validated copy of the team's parameter, stored under a
-/// unique name. A bad value in the team's parameter therefore never reaches a node, and a rollback still finds the previous certificate.
+/// Chooses the certificate that the next roll installs on port 9200. If the team supplies a certificate in an SSM parameter, Quorum
+/// validates it and stores a copy under a unique name. Nodes read only the copy, so an invalid certificate never reaches a node, and a
+/// rollback still finds the previous certificate.
 /// </summary>
 internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOutputs infra, IClock clock)
 {
     /// <summary>An advanced SSM parameter holds at most this many characters.</summary>
     private const int MaxParameter = 8192;
 
-    /// <summary>True if the current certificate has expired. Clients cannot connect anyway, so the switch does not wait for them.</summary>
+    /// <summary>
+    /// True if the current certificate has expired. Clients cannot connect anyway, so Quorum replaces the certificate without waiting for
+    /// them to trust the new CA.
+    /// </summary>
     public bool AreClientsLockedOut { get; init; }
 
     /// <returns>The team's certificate, or null if the cluster uses its own certificates.</returns>
@@ -38,16 +42,17 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         return HttpsCertificate.Read(source, pem, [.. hosts.OfType<string>()], clock.Now);
     }
 
-    /// <param name="source">The team's parameter; empty for the cluster's own certificates.</param>
+    /// <param name="source">The SSM parameter with the team's certificate, or empty to use the certificates that Quorum issues.</param>
     /// <param name="clientsRestarted">
-    /// When false, and clients have logins, a new CA is only published and not used yet.
+    /// Whether the applications were restarted to load the new CA. If false, and applications have logins, Quorum publishes the new CA but
+    /// keeps the current certificate.
     /// </param>
     public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
     {
         var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "", names.Path);
         var wanted = await ReadAsync(source, cancellation);
 
-        // No client can have read a CA that this run has only just published.
+        // Ignore --clients-restarted if this run has only just published the CA: an earlier restart cannot have loaded it.
         if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
 
         var life = wanted is null ? null : CertificateLife.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
@@ -99,7 +104,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         var wanted = present.WithHttps(root);
         if (wanted == present) return false;
 
-        // A rotation needs room for a second CA of the cluster.
+        // Leave room in the parameter for the additional cluster CA that a later rotation adds.
         if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
             throw new StageException(
                 $"The SSM parameter {names.TrustedCas} has no room for another CA.",

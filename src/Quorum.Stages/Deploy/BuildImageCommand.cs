@@ -19,7 +19,9 @@ namespace Quorum.Deploy;
 /// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
 internal sealed record BuildImageCommand(string? Confirm = null) : Command
 {
-    /// <summary>The label with the content tag. It identifies an image that an interrupted run left behind.</summary>
+    /// <summary>
+    /// The image label that holds the hash of the build inputs. It identifies an image that an interrupted run left in Docker.
+    /// </summary>
     public const string TagLabel = "org.quorum.content-tag";
 
     private const string OciLabel = "org.opencontainers.image.";
@@ -90,7 +92,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
         {
             run.Context.Versions.RequireVersion();
-            return StageOutcome.Planned(Name, $"would build, unless {InRegistry}: {LocalUpCommand.NotRunning}")
+            return StageOutcome.Planned(Name, $"would build, unless {InRegistry} ({LocalUpCommand.NotRunning})")
                 .With(found);
         }
 
@@ -127,7 +129,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         return built with { Outcome = built.Outcome.With([.. planned.Source.Facts]).Warn(warnings) };
     }
 
-    /// <summary>Simulated nodes need only the files, so the Dockerfile is not run.</summary>
+    /// <summary>Packs the build context as an image without running the Dockerfile, because simulated nodes need only the files.</summary>
     private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string why, (string, string)[] facts)
     {
         // In a real build the Dockerfile sets the version's label.
@@ -153,7 +155,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var steps = new List<BuildStep>();
         foreach (var part in input.Image.Parts)
         {
-            // Skip a platform that an interrupted run already built or pushed. The overall tag exists only once all platforms are pushed.
+            // Skip a platform that an interrupted run already built or pushed. Check each platform's own tag, because the multi-platform
+            // tag is pushed last.
             if (await planned.DigestAsync(part.Tag, run.Cancellation) is not null) continue;
             if (await IsOnEngineAsync(engine, part, input.Image.Tag, run.Cancellation)) continue;
 
@@ -182,7 +185,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         }
     }
 
-    // Labels do not affect the tag. Otherwise every commit would mean another image and another roll.
+    // Labels are excluded from the hash that forms the image's tag. Otherwise every commit would cause a new image and a roll.
     private static Dictionary<string, string> Labels(QuorumSettings settings, BuiltImage image)
     {
         var labels = new Dictionary<string, string>

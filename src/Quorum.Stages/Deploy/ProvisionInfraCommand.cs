@@ -85,7 +85,8 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var missing = await material.MissingNameAsync(run.Cancellation);
         if (missing is null) return outcome;
         return outcome.Advising(
-            $"The certificates lack the host name {missing}, so clients that verify it fail; to renew them, run {Advice.RotateSecrets}");
+            $"The certificates lack the host name {missing}, so clients that use this name fail TLS verification; "
+                + $"to reissue the certificates, run {Advice.RotateSecrets}");
     }
 
     private static async Task<SecurityChoice> ChooseSecurityAsync(CommandRun run, ProvisionedCluster cluster)
@@ -111,7 +112,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
-        var which = source.Length == 0 ? "of the cluster" : $"in {source}";
+        var which = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
         const string waits = "port 9200 keeps its certificate for now: running applications may not trust the new certificate's CA";
         return change switch
         {

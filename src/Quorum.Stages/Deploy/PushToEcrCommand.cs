@@ -12,8 +12,8 @@ using Quorum.Verification;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Prepares the repository, pushes the image under its immutable tag, waits for the scan and attaches the SBOM. It
-/// holds the lock, because it decides which images the registry keeps for the cluster.
+/// Prepares the repository, pushes the image under its immutable tag, waits for the scan and attaches the SBOM. This stage holds the
+/// cluster's lock, because it also changes which images are protected from ECR's lifecycle policy.
 /// </summary>
 internal sealed record PushToEcrCommand : Command
 {
@@ -48,7 +48,7 @@ internal sealed record PushToEcrCommand : Command
     private async Task<StageOutcome> PreviewAsync(CommandRun run, PlannedImage planned)
     {
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation))
-            return StageOutcome.Planned(Name, $"would push what BuildImage builds: {LocalUpCommand.NotRunning}");
+            return StageOutcome.Planned(Name, $"would push the image from BuildImage ({LocalUpCommand.NotRunning})");
 
         var (tag, digest) = await planned.FindInRegistryAsync(run.Cancellation);
         var outcome = digest is null
@@ -81,12 +81,12 @@ internal sealed record PushToEcrCommand : Command
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
         var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
 
-        // Every push includes these two steps, so they are mentioned only for an image that was already in the registry.
+        // Every push protects the image and attaches the SBOM, so report these steps only if the image was already in the registry.
         if (existing is not null && addedProtection) done.Add("protected the image from ECR's lifecycle policy");
         if (existing is not null && addedSbom) done.Add("attached the SBOM");
 
         var released = await retention.ReleaseAsync(digest, InUseAsync, run.Cancellation);
-        if (released.Count > 0) done.Add($"{Words.Count(released.Count, "old image")} may now expire");
+        if (released.Count > 0) done.Add($"{Words.Count(released.Count, "old image")} may now expire from ECR");
 
         var pushed = new PushedImage(uri, built.Tag, digest);
         (string, string)[] facts =

@@ -87,6 +87,6 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
             return new(known.Message, known.Remedy, known);
 
         var verbose = Advice.Again.With("--verbosity", "verbose");
-        return new($"{error.GetType().Name}: {error.Message}", $"{verbose} shows more", error);
+        return new($"{error.GetType().Name}: {error.Message}", $"for more details, run {verbose}", error);
     }
 }

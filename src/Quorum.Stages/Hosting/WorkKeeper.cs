@@ -13,7 +13,8 @@ using Quorum.Stack.Engines;
 namespace Quorum.Hosting;
 
 /// <summary>
-/// Opens and closes each command's <see cref="Work"/>, the record of its work in progress. All stages of a deployment share one record.
+/// Records in SSM that a command is in progress (see <see cref="Work"/>), and clears the record when the command finishes. All stages of a
+/// deployment share one record.
 /// </summary>
 internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
 {
@@ -21,7 +22,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     private StageContext? _context;
     private bool _hasChanged;
 
-    /// <summary>Opens the command's work record, and checks for unfinished work from earlier runs. The caller must hold the lock.</summary>
+    /// <summary>
+    /// Starts tracking the command as in progress, and checks for unfinished work from earlier runs. The caller must hold the cluster's
+    /// lock.
+    /// </summary>
     /// <exception cref="StageException">An earlier run's unfinished work must be completed first.</exception>
     public async Task<Work> OpenAsync(Command command, CommandRun run)
     {
@@ -34,7 +38,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return _open;
     }
 
-    /// <summary>Clears the work record after a successful command, unless a later stage continues the same work.</summary>
+    /// <summary>Clears the record of unfinished work after a successful command, unless a later stage continues the same work.</summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
@@ -53,7 +57,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return outcome;
     }
 
-    /// <summary>Keeps the work record after a failure, unless the command left no unfinished work.</summary>
+    /// <summary>Leaves a failed command recorded as unfinished, or clears the record if there is nothing to finish.</summary>
     public async Task FailAsync(Command command, CommandRun run, Exception failure)
     {
         if (_open is not { } work) return;
@@ -68,7 +72,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         }
         catch (Exception)
         {
-            // This error must not hide the command's original failure. At worst, the leftover record prompts someone to rerun the command.
+            // Ignore this error, so that it does not hide the command's original failure. At worst, the command stays recorded as
+            // unfinished, and someone reruns it.
         }
     }
 
@@ -77,7 +82,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     /// </summary>
     public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
     {
-        // Some previews work without AWS credentials, so the work record is read only if the preview already uses AWS.
+        // Some previews work without AWS credentials, so check SSM for unfinished work only if the preview already uses AWS.
         var usesAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
         if (!command.IsRecorded || !usesAws) return outcome;
         if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
@@ -97,7 +102,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
     public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
 
-    /// <summary>Stops tracking the changes that the AWS clients make, and leaves the work record unchanged.</summary>
+    /// <summary>Stops tracking the changes that the AWS clients make, and leaves the record of unfinished work unchanged.</summary>
     public void Leave()
     {
         _hasChanged |= _open is { HasChanged: true };
@@ -107,8 +112,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     }
 
     /// <summary>
-    /// Returns true if the command stopped deliberately, in a known state. After a request without a response or an aborted Pulumi update,
-    /// the state of the work is unknown.
+    /// Returns true if the command stopped deliberately, in a known state. Returns false if a request got no response or a Pulumi update
+    /// was aborted, because it is then unknown what was changed.
     /// </summary>
     private static bool IsDeliberateStop(Exception failure) =>
         failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
@@ -168,8 +173,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return [];
     }
 
-    /// <returns>The options, or null if any value is a known secret. Omitting only that option would change the meaning of the
-    /// command.</returns>
+    /// <returns>The command's options, or null if any of them contains a known secret. A partial list is never returned, because it would
+    /// describe a different command.</returns>
     private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
     {
         var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));

@@ -27,7 +27,7 @@ internal sealed class ImageUpload(
                 $"To rebuild the image, run {Advice.To("BuildImage PushToEcr")}");
         }
 
-        // Docker does not push through Quorum's AWS clients, which track changes, so the change is announced explicitly.
+        // Quorum's AWS clients record automatically that a run has changed something. Docker's push bypasses them, so record it here.
         await run.Context.Aws.Changes.AnnounceAsync(Change.Prepares);
 
         using var engine = built.Packed is null ? await new EngineFinder().DockerAsync(run.Cancellation) : null;

@@ -30,7 +30,8 @@ internal sealed class RunCommand(
 
     /// <summary>Runs the command at most once, whatever happens, and waits for its output.</summary>
     /// <exception cref="HttpRequestException">
-    /// ConnectionError when the script cannot have run, with status 429 when AWS throttles; ResponseEnded when it may have run.
+    /// The error is ConnectionError if the script certainly did not run, and ResponseEnded if it may have run. A ConnectionError has status
+    /// 429 if AWS throttled the request.
     /// </exception>
     /// <exception cref="StageException">AWS refused the command, so trying another node would not help.</exception>
     internal async Task<CommandOutput> RunAsync(DocumentCall call, string comment, TimeSpan timeout, CancellationToken cancellation)
@@ -137,12 +138,13 @@ internal sealed class RunCommand(
     }
 
     /// <summary>
-    /// The shortest delivery timeout that SSM accepts. An agent that receives the command after it does not run the command.
+    /// The shortest delivery timeout that SSM accepts. An SSM agent does not run a command that arrives after this timeout.
     /// </summary>
     private const int LeastDeliverySeconds = 30;
 
     /// <summary>
-    /// When a pending command counts as undelivered. SSM itself reports that only after the execution timeout has also passed.
+    /// The time after which Quorum treats a pending command as undelivered. SSM reports a failed delivery later, only after the execution
+    /// timeout has also passed.
     /// </summary>
     private static readonly TimeSpan NotDelivered = TimeSpan.FromSeconds(LeastDeliverySeconds + 5);
 

@@ -23,8 +23,8 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     internal (string Future, string Past) Verb { get; init; } = ("expires", "expired");
 
     /// <summary>
-    /// Returns the start of the last fraction of a lifetime. A fixed number of days would give too little notice for a long lifetime, and
-    /// would cover all of a short one.
+    /// Returns the time at which the last part of a validity period begins, such as its last third. Warnings start then. A fixed number of
+    /// days would warn too late for a long period, and from the first day for a short period.
     /// </summary>
     /// <param name="parts">The denominator of the fraction. For example, 3 selects the last third.</param>
     public static DateTimeOffset LastPart(int parts, DateTimeOffset begin, DateTimeOffset end) =>

@@ -10,7 +10,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Roll;
 
-/// <summary>Stores the lock, the roll record and the bootstrapped flag as SSM parameters under the cluster's path.</summary>
+/// <summary>
+/// Stores the cluster's lock, the roll's progress and whether the cluster has formed, as SSM parameters under the cluster's path.
+/// </summary>
 public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path) : IRollStore
 {
     private readonly RecordStore _records = new(ssm, path);
@@ -66,7 +68,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
         await _records.WriteAsync(RecordName.Bootstrapped, clusterUuid, cancellation);
 
     /// <summary>
-    /// Creates the bootstrapped parameter if it is missing, because ECS cannot start a task that refers to a missing parameter.
+    /// Ensures that the SSM parameter that records whether the cluster has formed exists. Task definitions refer to this parameter, so ECS
+    /// cannot start a task without it.
     /// </summary>
     public async Task EnsureBootstrappedExistsAsync(CancellationToken cancellation)
     {
@@ -97,7 +100,7 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
             await parameters.DeleteAsync(chunk, cancellation);
     }
 
-    /// <summary>Returns the certificate generation that the slots should have, or null if security is disabled.</summary>
+    /// <summary>Returns which certificates and CAs the slots should use, or null if security is disabled.</summary>
     public async Task<TlsState?> ReadTlsAsync(CancellationToken cancellation) =>
         await _records.ReadAsync(RecordName.TlsState, cancellation) is { } text ? TlsState.Parse(text, path) : null;
 }

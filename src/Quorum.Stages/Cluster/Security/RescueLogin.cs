@@ -4,8 +4,8 @@ using Quorum.Secrets;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// A superuser in the nodes' file realm, which works without the security index. Each certificate generation has its own rescue user. A
-/// rotation adds the new user in its first roll and removes the old user in its second, so every node always accepts the current user.
+/// A superuser in the nodes' file realm, which works without the security index. Each certificate rotation replaces this user: the first
+/// roll adds the new user, and the second roll removes the old user. Every node therefore always accepts the current user.
 /// </summary>
 internal sealed class RescueLogin(SecretStore store, SecretNames names)
 {
@@ -14,13 +14,14 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
 
     private const string Prefix = "quorum-rescue-";
 
-    /// <summary>Returns the certificate generations whose rescue users a node must accept.</summary>
+    /// <summary>Returns the numbers of the rescue users that a node must accept. Each certificate rotation creates a new number.</summary>
     public static int[] Generations(TlsState state) =>
         state.Step == RotationStep.Trust ? [state.Certificates, state.Certificates + 1] : [state.Certificates];
 
     /// <summary>
-    /// Returns the name of the SSM parameter with the rescue user's line for the <c>users</c> file. The line is stored with the
-    /// certificates and the password with the other passwords, because the IAM roles of all Quorum releases can read those paths.
+    /// Returns the name of the SSM parameter that holds the rescue user's entry for Elasticsearch's <c>users</c> file. The entry is stored
+    /// under the certificates' path, and the password under the passwords' path. IAM roles that older Quorum releases created can already
+    /// read both paths.
     /// </summary>
     public static string LineParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
 
@@ -55,8 +56,8 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
             var parameter = PasswordParameter(generation);
             var line = LineParameter(names, generation);
 
-            // An existing users line means that the password was already created. A lost password is not replaced, because the nodes would
-            // not accept a new one.
+            // If SSM has the user's entry for the users file, the password was already created. A lost password is not replaced, because
+            // the nodes would not accept a new one.
             if (existing.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
@@ -69,7 +70,10 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         return created;
     }
 
-    /// <summary>Deletes the previous generation's rescue password. Its <c>users</c> line is deleted with its certificates.</summary>
+    /// <summary>
+    /// Deletes the rescue password from before the certificate rotation. The user's entry for the <c>users</c> file is deleted separately,
+    /// with the old certificates.
+    /// </summary>
     public Task RetireAsync(TlsState state, CancellationToken cancellation) =>
         store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
 

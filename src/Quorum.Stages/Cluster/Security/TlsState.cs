@@ -23,12 +23,12 @@ public enum RotationStep
 }
 
 /// <summary>
-/// The TLS state that the task definitions are built from. A task always gets a matching key and certificate, even if it restarts between
-/// two writes: a renewal overwrites only the certificate, and a new key is stored under a new generation's name. A key is never overwritten
-/// while its certificate is valid.
+/// Records which certificates and CAs the task definitions refer to. A task always gets a matching key and certificate, even if it restarts
+/// while Quorum updates SSM. This is because a renewal overwrites only the certificate, and a rotation stores new keys under a new SSM
+/// path. A key is never overwritten while its certificate is valid.
 /// </summary>
 /// <param name="Trust">The number of CAs that have been added to the trust store. Each addition gives every slot a new revision.</param>
-/// <param name="Certificates">Generation of the slots' certificates.</param>
+/// <param name="Certificates">The generation of the slots' certificates: a number that each rotation increases.</param>
 /// <param name="Step">The current step of a rotation, or null if no rotation is in progress.</param>
 /// <param name="Https">The id of the team's own certificate for port 9200, or null if that port uses the slots' certificates.</param>
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
@@ -46,14 +46,15 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     internal Signing? Signed { get; init; }
 
     /// <summary>
-    /// The signing dates of the previous certificate generation. Set only during the second roll of a rotation, and only if that generation
-    /// was ever renewed.
+    /// The signing dates of the certificates that a rotation is replacing. Set only during the rotation's second roll, and only if those
+    /// certificates were ever renewed.
     /// </summary>
     [JsonInclude]
     internal Signing? FormerSigned { get; init; }
 
     /// <summary>
-    /// Identifies the last certificate renewal that was due. Every task definition has it as a label, so a renewal restarts each slot.
+    /// Identifies the last renewal of certificates that were about to expire. The value is a label in every task definition, so changing it
+    /// restarts each slot.
     /// </summary>
     [JsonInclude]
     internal string? Renewal { get; init; }
@@ -69,8 +70,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     internal CertificateLife? HttpsLife { get; init; }
 
     /// <summary>
-    /// A label that changes whenever a CA is added or removed. Earlier Quorum releases removed a CA without restarting the nodes. Such
-    /// nodes have a different label, so the next deployment restarts them.
+    /// A task definition label that changes whenever a trusted CA is added or removed. Earlier Quorum releases removed a CA without
+    /// restarting the nodes. Such nodes have an outdated label, so the next deployment restarts them.
     /// </summary>
     internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutPreviousCa}" : $"{Trust}";
 

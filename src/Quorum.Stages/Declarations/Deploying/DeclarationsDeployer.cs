@@ -16,7 +16,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     private readonly List<Change> _beforeTheRoll = [];
     private AccountKeys? _keys;
 
-    /// <summary>Fails before the roll if the running nodes reject a change, unless the deployment may make them accept it.</summary>
+    /// <summary>
+    /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
+    /// </summary>
     /// <exception cref="StageException">A change cannot be made.</exception>
     public async Task RequireAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
@@ -32,7 +34,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
     }
 
-    /// <returns>The changes to make, or null if nothing is declared and no earlier run left a receipt.</returns>
+    /// <returns>The changes to make, or null if <c>cluster/</c> is empty and the cluster has no record of applied definitions.</returns>
     private async Task<ChangeSet?> ChangesAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
@@ -96,7 +98,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         if (set is null && _beforeTheRoll.Count == 0) return outcome;
 
-        // The removed logins may have been the last thing that the folder declared.
+        // Report the logins that were removed before the roll, even if cluster/ now declares nothing.
         set ??= new([], []);
         await NoteMissingFilesAsync(cluster, set, cancellation);
 
@@ -172,7 +174,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary && !usesKeys)
         {
-            // The superuser cannot log in while the bastion is down. That must not block a team that has no API keys from Quorum.
+            // The check needs the superuser, who cannot log in while the bastion is down. This team has no API keys from Quorum, so warn
+            // instead of failing.
             return outcome.Warn($"the API keys were not checked: {unreachable.Message}");
         }
 
@@ -180,8 +183,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     }
 
     /// <summary>
-    /// Marks the receipts of definitions that are kept although their file was deleted. Manual changes to such definitions are not
-    /// reported, because no deployment would revert them.
+    /// Records in the cluster settings which definitions are kept although their file in <c>cluster/</c> was deleted. Quorum then stops
+    /// reporting manual changes to these definitions, because no deployment would revert the changes.
     /// </summary>
     private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {

@@ -126,6 +126,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var certain = refusals.FindAll(refusal => !outlook.MayFix(refusal));
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
-        return refusals.Select(refusal => Problem.Warning($"this deployment may fix this error from the running nodes: {refusal}"));
+        return refusals.Select(
+            refusal => Problem.Warning($"the running nodes reject a definition, but may accept it after this deployment: {refusal}"));
     }
 }

@@ -4,7 +4,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Has a provisioned cluster simulate the changed templates, component templates and pipelines.</summary>
+/// <summary>Validates the changed templates, component templates and pipelines with Elasticsearch's simulate APIs.</summary>
 internal static class DeclarationsSimulation
 {
     /// <summary>

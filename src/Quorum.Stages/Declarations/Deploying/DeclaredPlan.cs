@@ -11,7 +11,7 @@ internal sealed record DeclaredPlan(IReadOnlyList<string> Lines, IReadOnlyList<P
 
     public string Text => string.Concat(Lines.Concat(WarningLines).Select(line => $"{line}\n"));
 
-    /// <summary>The lines that matter even if nothing changes.</summary>
+    /// <summary>The lines to print even if nothing changes: the warnings, and what could not be compared.</summary>
     public IEnumerable<string> Notes => Lines.Where(line => line.StartsWith(NotCompared, StringComparison.Ordinal)).Concat(WarningLines);
 
     private IEnumerable<string> WarningLines => Warnings.Select(warning => $"warning: {warning}");

@@ -61,8 +61,8 @@ internal static class SecretGuards
     }
 
     /// <summary>
-    /// Reads the certificates' expiry dates. If a real run skipped ProvisionInfra, this also corrects the recorded dates, as that stage
-    /// would have.
+    /// Reads the certificates' expiry dates. ProvisionInfra normally corrects the dates that are recorded in SSM. If that stage was
+    /// skipped, this method corrects them, except in a preview.
     /// </summary>
     public static async Task<CertificateDates?> ReadLivesAsync(GuardedRun run)
     {

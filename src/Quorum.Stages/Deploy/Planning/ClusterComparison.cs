@@ -60,7 +60,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             PushesImage = digest is null,
             Stack = stack,
 
-            // The embedded AWS saves its state even if a configuration change has no effect, so compare the stack outputs there instead.
+            // On the embedded AWS, ChangesState is true even for a configuration change without effect, so compare the stack's outputs
+            // instead.
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
@@ -75,7 +76,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     }
 
     /// <summary>
-    /// Returns null if this part of the plan was refused. A guard has already reported why, and the other parts are still shown.
+    /// Returns a part of the plan, or null if that part was refused. A safety check has already reported the reason, and the other parts
+    /// are still shown.
     /// </summary>
     private static async Task<T?> UnlessRefusedAsync<T>(Task<T> part) where T : class
     {
@@ -114,7 +116,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
         return $"{StackUpdate.Describe(stack)}\n{string.Concat(lines)}";
     }
 
-    /// <summary>Returns the resource graph as it will be after the slots that are being removed are gone.</summary>
+    /// <summary>Returns the AWS resources that will remain after the deployment has drained and removed slots.</summary>
     private async Task<ResourceGraph> DrainedAsync(InfraOutputs present)
     {
         var gone = new Released

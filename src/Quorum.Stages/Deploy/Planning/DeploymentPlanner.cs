@@ -25,7 +25,8 @@ internal sealed class DeploymentPlanner(StageContext context)
         string[] revertWarnings = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
         var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
 
-        // Report unused overrides only if nothing was refused. A refusal skips later checks, which might have used them.
+        // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
+        // needed those overrides.
         var refusal = Problem.Refusal(facts.Problems);
         var warnings = facts.Problems.Where(problem => problem.IsWarning).Select(problem => problem.What);
         var unused = facts.Slots is not null && refusal is null ? Settings.Consent.Unused : [];
@@ -70,7 +71,7 @@ internal sealed class DeploymentPlanner(StageContext context)
             .. PlanEffect.OfSlots(facts.Slots, Settings.Infra.Slots, facts.Restarts),
         ];
 
-        // Do not mention changed stack outputs if the nodes change, because that implies them.
+        // If the plan already lists changes to the nodes, omit the resulting changes to the stack's outputs.
         var ofStack = facts.Stack is null
             ? [new("change the infrastructure")]
             : PlanEffect.OfStack(facts.Stack.Steps, facts.ChangesOutputs && ofNodes is []);

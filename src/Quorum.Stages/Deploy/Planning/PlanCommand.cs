@@ -23,7 +23,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
 
-        // A job's log always gets the complete plan, because its reader cannot add an option.
+        // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.
         var isBrief = plan is { Effects: [], Refusal: null } && !run.Output.IsVerbose && !github.IsActive;
         run.Output.Say(isBrief ? text.Brief() : text.ForTerminal());
 

@@ -15,8 +15,8 @@ using Quorum.Stack.Engines;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// Gathers the data for a plan by comparing with an earlier plan, which is assumed to be deployed. AWS is not queried: the guards also get
-/// their data from the earlier plan.
+/// Gathers the data for a plan by comparing the checkout with an earlier plan, which is assumed to be deployed. AWS is not queried, even by
+/// the safety checks.
 /// </summary>
 internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout checkout, EarlierCluster before)
 {
@@ -31,7 +31,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
 
         var tag = await checkout.Image.TagAsync(cancellation);
         var kept = await checkout.KeepAsync(tag, infra, cancellation);
-        var image = tag == _earlier.Tag ? "the same as before" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
+        var image = tag == _earlier.Tag ? "the image does not change" : $"the image changes, and gets the tag {checkout.Image.Name(tag)}";
         var restarts = Restarts(new(settings, infra.Graph, tag), tag).ToList();
         var roll = restarts switch
         {
@@ -97,7 +97,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     {
         var moves = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
         var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.LeastGiB) != settings.Infra.KibanaMemory;
-        if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"a new task, with {settings.Infra.KibanaMemory} GiB";
+        if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"a new task, with {settings.Infra.KibanaMemory} GiB of memory";
         if (tag == _earlier.KibanaTag) return moves ? "a new task, because the address changes" : null;
         if (tag is null) return "removed";
 

@@ -51,8 +51,8 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
     }
 
     /// <summary>
-    /// Returns one effect with the most serious removal as its headline, and a line per removal if there are several. Removals of slots and
-    /// Kibana are reported separately.
+    /// Summarizes what the deployment removes. The most serious removal is the headline, and each removal gets a detail line if there are
+    /// several. Removals of slots and Kibana are reported separately.
     /// </summary>
     public static IEnumerable<PlanEffect> OfRemovals(IEnumerable<Removal> removals)
     {

@@ -26,7 +26,10 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
     private IEnumerable<string> Lines =>
         plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.Brief] : effect.Lines);
 
-    /// <summary>The plan's warnings. A refused plan does not ask for an administrator, who would be refused too.</summary>
+    /// <summary>
+    /// The plan's warnings. If the plan is refused, the warning that an administrator is needed is omitted, because Quorum would refuse the
+    /// administrator's run too.
+    /// </summary>
     private IEnumerable<string> Warnings =>
         plan is { Refusal: null, Administrator: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;
 
@@ -78,7 +81,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         if (plan.Basis is not null) text.Append($"\n{Markdown.Inline(plan.Basis)}\n");
 
         // Collapse a refused plan, so that it does not push the reasons for the refusal off the screen.
-        text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The whole plan</summary>\n\n");
+        text.Append($"\n<details{(plan.Refusal is null ? " open" : "")}><summary>The complete plan</summary>\n\n");
         foreach (var (title, section) in Sections) text.Append($"### {title}\n\n{Markdown.Block(section)}\n");
         return text.Append($"{Markdown.Block(plan.Mermaid, "mermaid")}\n</details>\n\n").ToString();
     }

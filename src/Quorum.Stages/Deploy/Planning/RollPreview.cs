@@ -30,8 +30,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 
     /// <summary>
-    /// A placeholder for the name of a load balancer that does not exist yet. A task definition depends only on whether there is a load
-    /// balancer.
+    /// A placeholder for the DNS name of a load balancer that does not exist yet. Any name works, because a task definition depends only on
+    /// whether there is a load balancer.
     /// </summary>
     private const string UnknownBalancer = "planned.invalid";
 
@@ -45,13 +45,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// </summary>
     public string? Held { get; private init; }
 
-    /// <summary>The lines that matter even if nothing rolls: outdated instances and skipped rules. A line may be empty.</summary>
+    /// <summary>The lines to print even if no slot restarts: outdated instances and skipped safety rules. A line may be empty.</summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
-    /// <summary>The rule that would halt the roll before any node is stopped.</summary>
+    /// <summary>The safety rule that would halt the roll before any node is stopped.</summary>
     public Finding? Halt { get; init; }
 
-    /// <summary>The first rule that the roll would have to wait for.</summary>
+    /// <summary>The first safety rule that is not satisfied yet, and would make the roll wait.</summary>
     public Finding? Wait { get; private init; }
 
     /// <summary>Creates the preview. It logs in as the smoke test's user and only reads, so a plan needs only read permissions.</summary>
@@ -195,8 +195,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     }
 
     /// <summary>
-    /// Returns whether the cluster starts or stops using the team's own certificate. A plan has no permission to read that certificate, and
-    /// so cannot detect a replacement.
+    /// Returns whether the cluster starts or stops using the team's own HTTPS certificate. A change from one such certificate to another is
+    /// not detected, because a plan has no permission to read the certificate.
     /// </summary>
     private static async Task<bool> SwitchesCertificateAsync(StageContext context, CancellationToken cancellation)
     {
@@ -226,7 +226,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var staying = StayingSlots(context, cluster.Infra, reshaped);
         if (staying.Count == 0) return null;
 
-        // Slots that are being reshaped get no new revision, but still count towards the list of zones in the other slots' revisions.
+        // Slots that are being removed or change roles get no new task definition here. Include them anyway, because the other slots' task
+        // definitions list the zones of all slots.
         var others = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
@@ -249,12 +250,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
         var seen = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
-        // Ignore the exclusions that reshaping has set, as a real deployment does, so that they do not block the roll.
+        // Ignore the exclusions that Quorum set in order to remove slots or change their roles. A real deployment ignores them too, so they
+        // do not block the roll.
         var unmarked = seen with { Cluster = new Marks(seen.Cluster, completeGoal).Hidden(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 
-    /// <summary>Returns the slots that are not reshaped, as the settings declare them.</summary>
+    /// <summary>Returns the slots that stay and keep their roles, as the settings declare them.</summary>
     private static List<SlotOutputs> StayingSlots(StageContext context, InfraOutputs present, HashSet<string> reshaped)
     {
         var staying =

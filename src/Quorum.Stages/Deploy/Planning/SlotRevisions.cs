@@ -9,8 +9,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Deploy.Planning;
 
 /// <summary>
-/// Builds the slots' task definitions as a roll does, but without AWS access. Values that would come from AWS are fixed, so a slot's hash
-/// differs between two checkouts only if the slot would get a different revision.
+/// Builds and hashes the slots' task definitions without AWS access. Constant placeholders replace the values that would come from AWS. A
+/// slot's hash therefore differs between two checkouts only if the slot would get a different revision.
 /// </summary>
 /// <param name="tag">The image's tag, which is used in place of its digest.</param>
 internal sealed class SlotRevisions(QuorumSettings settings, ResourceGraph graph, string tag)

@@ -6,7 +6,7 @@ namespace Quorum.Images.Config;
 
 internal enum Treatment { Refused, Ignored, Kept }
 
-/// <summary>A problem with a setting, and what the pipeline does with that setting.</summary>
+/// <summary>A problem with a setting in <c>elasticsearch.yml</c>, and whether Quorum refuses, ignores or keeps the setting.</summary>
 /// <param name="What">The problem, as the rest of a sentence that begins with the setting's name.</param>
 internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
 
@@ -23,12 +23,12 @@ internal static partial class PipelineSettings
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
 
     private static readonly Remedy Tls =
-        $"the pipeline issues the certificates, and {Advice.RotateSecrets} renews them";
+        $"Quorum issues the certificates, and {Advice.RotateSecrets} renews them";
 
     private static readonly Remedy Https =
-        $"the pipeline issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
+        $"Quorum issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
 
-    /// <returns>Null when the team may choose the setting, or when its value agrees with the pipeline's.</returns>
+    /// <returns>Null if the team may choose the setting, or if its value matches the value that Quorum sets.</returns>
     public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
     {
         ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
@@ -45,12 +45,12 @@ internal static partial class PipelineSettings
         ("cluster.initial_master_nodes", _) =>
             Refused(
                 "would let a node with an empty volume start a second cluster",
-                "the pipeline sets it for the first start only"),
+                "Quorum sets it for the cluster's first start only"),
         ("discovery.type", not ["multi-node" or "zen"]) or ("discovery.zen.ping.unicast.hosts", _) =>
             Refused("would keep a node from joining", Discovery),
         ("discovery.seed_hosts", _) => Ignored(Discovery),
         var (name, _) when name.StartsWith("discovery.", StringComparison.Ordinal) =>
-            Kept("changes how nodes find each other", "the pipeline sets up discovery"),
+            Kept("changes how nodes find each other", "Quorum sets up discovery"),
 
         ("network.host" or "network.publish_host", _) => Ignored(Address),
         ("network.bind_host" or "http.host" or "http.bind_host" or "transport.host" or "transport.bind_host"
@@ -59,13 +59,13 @@ internal static partial class PipelineSettings
         ("http.port", _) => Ignored("the port is always 9200"),
         ("transport.port" or "transport.tcp.port" or "transport.publish_port", var ports)
             when !ports.Any(port => port.Split('-')[0] == "9300" || port.StartsWith('$')) =>
-            Refused("would make nodes unreachable", "the security groups open port 9300"),
+            Refused("would make nodes unreachable", "the security groups open port 9300 for transport traffic"),
 
-        ("xpack.security.enabled", _) => Ignored("--cluster-security decides this"),
+        ("xpack.security.enabled", _) => Ignored("--cluster-security decides whether security is enabled"),
         ("xpack.security.transport.ssl.verification_mode", _) => Ignored(Tls),
         ("xpack.security.http.ssl.client_authentication", [var mode])
             when mode.Equals("required", StringComparison.OrdinalIgnoreCase) =>
-            Refused("would lock out the health check and the pipeline", "they have no client certificate"),
+            Refused("would lock out the health check and Quorum", "the health check and Quorum have no client certificate"),
         var (name, _) => AgainstTls(name),
     };
 
@@ -83,7 +83,7 @@ internal static partial class PipelineSettings
         {
             "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(remedy),
             "keystore" or "truststore" => Refused("conflicts with the node's own certificate", remedy),
-            _ => Kept("changes the TLS configuration that the pipeline sets up", remedy),
+            _ => Kept("changes the TLS configuration that Quorum sets up", remedy),
         };
     }
 
