@@ -53,7 +53,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         using var proxy = await CurlProxy.StartAsync(run, cluster.Connections.Reach(login), nodes, port);
 
         var route = cluster.ThroughSsm ? "through the bastion" : "directly";
-        var user = login?.User ?? "nobody (the cluster has no security)";
+        var user = login?.User ?? "an anonymous user (the cluster has no security)";
         run.Output.Say($"Connected {route} as {user}. In another terminal:");
         run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
         run.Output.Say("Press Ctrl+C to disconnect.");

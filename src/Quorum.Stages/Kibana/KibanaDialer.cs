@@ -82,7 +82,7 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         }
     }
 
-    // A tunnel is required because RunCommand takes seconds for each request, which is too slow for a browser.
+    // Kibana requires a tunnel. The alternative, SSM Run Command, takes seconds for each request, which is too slow for a browser.
     private async Task RequireTunnelAsync(string address, CancellationToken cancellation)
     {
         try

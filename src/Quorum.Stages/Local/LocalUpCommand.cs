@@ -9,8 +9,8 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>
-/// Pulls the images for real nodes, and starts the embedded AWS if it is not running. Also resolves the settings for the later stages,
-/// because the node image must come from the Docker engine that will run the containers.
+/// Pulls the images for real nodes, and starts the embedded AWS if it is not running. Then updates the settings of the later stages to
+/// match the running embedded AWS, for example its port and the base image for its nodes.
 /// </summary>
 internal sealed record LocalUpCommand : Command
 {
@@ -70,7 +70,7 @@ internal sealed record LocalUpCommand : Command
         ];
         var moved = here.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
 
-        // The run's last lines say why the nodes are simulated.
+        // For simulated nodes, omit the reason here, because the summary at the end of the run prints it.
         var nodes = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
         var place = $"{new Uri(here.LocalEndpoint).Authority}{moved}{nodes}";
         var outcome = started
@@ -101,7 +101,7 @@ internal sealed record LocalUpCommand : Command
         {
             throw new StageException(
                 $"LocalRuntime = {given.LocalRuntime}, "
-                    + $"but the embedded AWS that is running has {health.RuntimeReason}.",
+                    + $"but the embedded AWS is already running with {health.RuntimeReason}.",
                 $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
                     + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
         }
@@ -117,8 +117,8 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>
-    /// Rejects a second cluster, because an embedded AWS supports only one. An earlier release allowed a second cluster to be provisioned
-    /// over the first. In that case the first cluster is still accepted, because it owns the data.
+    /// Rejects a second cluster, because an embedded AWS supports only one. If an earlier release of Quorum has already provisioned a
+    /// second cluster over the first, commands for the first cluster are still accepted, because the data belongs to that cluster.
     /// </summary>
     private static async Task RequireNoOtherClusterAsync(QuorumSettings here, CancellationToken cancellation)
     {

@@ -57,7 +57,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
     {
         var login = await AdminAsync(cancellation)
             ?? throw new StageException(
-                "This cluster has no users whose passwords could be rotated.", "its Elasticsearch has no x-pack security");
+                "This cluster has no users whose passwords could be rotated.", "this cluster's Elasticsearch has no x-pack security");
         var admin = connect(login);
         var now = new List<string>();
         foreach (var (use, role) in ClusterRoles.All)
@@ -136,7 +136,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                $"delete that parameter, then set a new password through the rescue login by running {Advice.ProvisionInfra}\n"
+                $"delete that parameter, then let Quorum set a new password through its rescue login: {Advice.ProvisionInfra}\n"
                     + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite "
                     + $"--name {login.PasswordParameter} --value file://FILE; "
                     + $"to get a valid password, log in to a node and run elasticsearch-reset-password");

@@ -9,12 +9,18 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>Runs one round of a move. Each step is idempotent, so running the same command again finishes an interrupted round.</summary>
+/// <summary>
+/// Runs one round of a migration from another cluster: restores the indices that have changed from that cluster's snapshot. Each step is
+/// idempotent, so running the same command again finishes an interrupted round.
+/// </summary>
 internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, RestoreSource source, MoveRequest request, OldCluster? old)
 {
     private const string Name = "MoveIn";
 
-    /// <summary>The prefix of the goal that the last round records after verifying its indices. The number of indices follows it.</summary>
+    /// <summary>
+    /// The prefix of the progress marker that a migration's last round saves just before it makes the indices writable. The rest of the
+    /// marker is the number of indices.
+    /// </summary>
     private const string Release = "release ";
 
     private readonly DateTimeOffset _began = run.Context.Clock.Now;
@@ -62,8 +68,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Returns whether an interrupted last round has already made an index writable, which rules out another round. Otherwise the round is
-    /// repeated, because the old cluster may have changed.
+    /// Returns true if the migration's last round was interrupted after it made an index writable. The indices must then not be restored
+    /// again. If no index is writable yet, the round is repeated, because the old cluster's data may have changed.
     /// </summary>
     private async Task<bool> HasBegunToReleaseAsync()
     {
@@ -104,8 +110,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Returns how each copied index differs from its original. Only the indices just restored are read again, because the others have not
-    /// changed since the plan.
+    /// Returns how each copied index differs from its original on the old cluster. Only the indices that this round restored are read
+    /// again. The remaining indices have not changed since the round was planned.
     /// </summary>
     private async Task<List<DefinitionGap>> GapsAsync(MovePlan plan)
     {
@@ -166,9 +172,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null)
-            Warn($"the old cluster was not compared, so writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
+            Warn($"the old cluster was not compared with the moved indices, "
+                + $"so writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
 
-        // The order matters: an alias may reuse the name of an index that is deleted here, and a lifecycle policy may need an alias.
+        // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
+        // because a policy may need an alias.
         await Moved.DeleteAsync(plan.Expired);
         var handover = new Handover(client, plan, Warn, run.Cancellation);
         await handover.AddAliasesAsync();
@@ -182,7 +190,10 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         return await ForApplicationsAsync($"the last round took {Took}; ready for writes: {writable}");
     }
 
-    /// <summary>Throws if there are obstacles. The restored indices are recorded first, so that the next round can build on them.</summary>
+    /// <summary>
+    /// Throws if any problem blocks the migration. Before it throws, it records which indices were restored, so that the next round can
+    /// reuse them.
+    /// </summary>
     private async Task RequireNoneAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
     {
         if (obstacles.Count == 0) return;

@@ -19,7 +19,7 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>Returns false, because even a failed drill deletes its temporary index.</summary>
+    /// <summary>Returns false: a failed drill leaves no unfinished work, because it always deletes its temporary index.</summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -64,7 +64,8 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         foreach (var busy in results.Where(result => !result.IsCompared))
         {
             var other = Advice.To("RestoreDrill").With("--drill-index", "NAME");
-            outcome = outcome.Warn($"{busy.Index} could not be compared; choose an index that is not being written to: {other}");
+            outcome = outcome.Warn(
+                $"{busy.Index} could not be compared with its restored copy; choose an index that is not being written to: {other}");
         }
 
         var changed = results.Find(result => result.DiffersFrom is not null);

@@ -11,7 +11,10 @@ using Quorum.Status;
 
 namespace Quorum.Roll;
 
-/// <summary>Starts and finishes the write proof of one roll, or records why the roll has no write proof.</summary>
+/// <summary>
+/// Runs a roll's write proof, which writes test documents during the roll and then checks that no acknowledged write was lost. If the proof
+/// does not run, records the reason.
+/// </summary>
 internal sealed class RollProof(StageContext context, ProvisionedCluster cluster)
 {
     private static readonly ProofOptions Options = new() { GreenWithin = TimeSpan.FromSeconds(60), MayBeginYellow = true };
@@ -22,16 +25,17 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
     public ProofSteps Steps { get; } = new(context.Clock);
 
-    /// <summary>The cluster before its first restart.</summary>
+    /// <summary>The cluster's status before the roll restarted any node.</summary>
     public ClusterStatus? Before { get; private set; }
 
-    /// <summary>Null until the write proof has finished or been stopped.</summary>
+    /// <summary>The result of the check for lost writes. Null until that check has finished or been stopped.</summary>
     public ProofResult? Result { get; private set; }
 
     /// <summary>
-    /// Starts the write proof. If the proof is disabled or cannot start, the roll continues and its outcome reports the reason.
+    /// Starts the test writes that are later checked for losses. If this check is disabled or cannot start, the roll continues without it,
+    /// and the roll's outcome reports the reason.
     /// </summary>
-    /// <exception cref="TransientPortException">Trying again may help.</exception>
+    /// <exception cref="TransientPortException">A temporary error prevented the start. The caller can retry.</exception>
     public async Task StartAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (_proof is not null) return;
@@ -115,7 +119,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (context.Settings.WriteProof is false) return "WriteProof is false";
 
         var file = ParameterFile.For(context.Settings.Profile);
-        return $"WriteProbe is false; to get the proof, add \"WriteProof\": \"true\" to {file}";
+        return $"WriteProbe is false; to check rolls for lost writes, add \"WriteProof\": \"true\" to {file}";
     }
 
     private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)
@@ -123,7 +127,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         var login = await cluster.LoginAsync(ClusterUse.Deploy, cancellation);
         var nodes = await cluster.NodesAsync(cancellation);
 
-        // The write proof gets its own connection, so that it does not delay the roll's requests.
+        // The test writes use their own connection, so that they do not delay the roll's requests.
         var client = cluster.Connections.Client(login, nodes, ClusterConnections.Route.Own);
         var endpoint = await EndpointAsync(cancellation);
         return await WriterProof.StartAsync(client, options, context.Clock, cancellation, Steps, endpoint);

@@ -25,7 +25,10 @@ internal sealed record RotateSecretsCommand : Command
 
     public override Effect Effect => Effect.ChangesCluster;
 
-    /// <summary>Returns true, because an automatic rollback reverts neither the new passwords nor the new CA.</summary>
+    /// <summary>
+    /// Returns true: a failed rotation must always be finished later, because an automatic rollback reverts neither the new passwords nor
+    /// the new CA.
+    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(true);
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
@@ -55,7 +58,8 @@ internal sealed record RotateSecretsCommand : Command
 
         var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
-        // Runs that still use the previous passwords have had at least the duration of a roll to finish.
+        // The previous users can now be deleted: other Quorum runs that logged in as those users have had at least the duration of a roll
+        // to finish.
         await RetireAsync(run, cluster, users);
 
         var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
@@ -98,7 +102,7 @@ internal sealed record RotateSecretsCommand : Command
     private static async Task<string> RotatePasswordsAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
     {
-        // Kibana's token is added before the first user is replaced.
+        // If an interrupted run has already replaced a user, it has also added Kibana's new token, so do not add another token.
         if (cluster.Kibana is { } kibana && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
 
         run.Progress.Report(new("passwords", "rotating"));
@@ -124,12 +128,12 @@ internal sealed record RotateSecretsCommand : Command
     }
 
     /// <summary>
-    /// Adds the advice to restart other applications. A rotation waits only for applications whose logins are in SSM, and does not know
-    /// about API keys that were created in Kibana.
+    /// Adds the advice to restart applications that Quorum does not know about, such as those that use API keys created in Kibana. A
+    /// rotation pauses for a restart only if an application has a login in SSM.
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"if applications have a copy of the previous ca-certificate, restart them");
+        : outcome.Advising($"if applications have a copy of the previous CA (SSM parameter ca-certificate), restart them");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
@@ -157,7 +161,8 @@ internal sealed record RotateSecretsCommand : Command
             var roll = new ProvedRoll(run.Context, cluster);
             (_, lastRoll) = await roll.RunAsync(Advice.RollService.Target, goal, policy, run.Progress, cancellation);
 
-            // Kibana must trust the new CA before the second roll, and forgets the old one after the third.
+            // Kibana must trust the new CA before the second roll installs the new certificates. It stops trusting the old CA after the
+            // third roll.
             if (cluster.Kibana is { } kibana) await kibana.RenewAsync(run.Progress, cancellation);
         }
     }

@@ -6,7 +6,7 @@ namespace Quorum.Running;
 /// <summary>The only output channel of a command. It carries progress, messages and data.</summary>
 internal interface IOutput : IProgress<StageProgress>
 {
-    /// <summary>The standard output with a layout, for a command that draws tables.</summary>
+    /// <summary>The standard output as a Spectre.Console console, for a command that draws tables.</summary>
     IAnsiConsole Screen { get; }
 
     /// <summary>Whether the reader wants all details, as with <c>--verbosity verbose</c>.</summary>

@@ -11,7 +11,9 @@ internal static class LossAdvice
 {
     private const int Shown = 4;
 
-    /// <summary>Throws if a task's parameter is lost. Used by commands that restart tasks but cannot restore parameters.</summary>
+    /// <summary>
+    /// Throws if an SSM parameter that an ECS task needs is missing. Used by commands that restart tasks but cannot restore parameters.
+    /// </summary>
     /// <exception cref="StageException">A task could not start again.</exception>
     public static async Task RequireNoneAsync(StageContext context, CancellationToken cancellation)
     {
@@ -19,7 +21,7 @@ internal static class LossAdvice
         Refuse(lost, name => !IsReplacedByARevision(lost.Names, name));
     }
 
-    /// <summary>Throws if a slot's parameter is lost. Used by commands that restart slots but not Kibana.</summary>
+    /// <summary>Throws if an SSM parameter that a slot needs is missing. Used by commands that restart slots but not Kibana.</summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
     public static async Task RequireNoneOfSlotsAsync(StageContext context, CancellationToken cancellation)
     {
@@ -28,8 +30,8 @@ internal static class LossAdvice
     }
 
     /// <summary>
-    /// Throws if any parameter of the slots' current revisions is lost, including the team's secure settings. Used by commands that restart
-    /// slots without a new revision.
+    /// Throws if the slots' current task definitions refer to a missing SSM parameter, including the team's secure settings. Used by
+    /// commands that restart slots without registering a new task definition.
     /// </summary>
     /// <exception cref="StageException">A slot could not start again.</exception>
     public static async Task RequireNoneOfPresentRevisionsAsync(StageContext context, CancellationToken cancellation)
@@ -53,7 +55,7 @@ internal static class LossAdvice
         var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
         var why = lost.OfTasks.Count > 0
             ? "running tasks continue, but a task that stops might not start again"
-            : "a login needs the missing value";
+            : "an Elasticsearch user needs the missing value to log in";
         return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
     }
 
@@ -66,7 +68,7 @@ internal static class LossAdvice
         var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
         var ofRevisions = lost.All.Where(name => IsReplacedByARevision(names, name)).ToList();
         if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
-        if (ofRevisions.Count > 0) return $"store the value again, or start tasks that do not need it with {Advice.Deploy}";
+        if (ofRevisions.Count > 0) return $"store the value in SSM again, or deploy new tasks that do not need it: {Advice.Deploy}";
         return $"rotate the secrets to give the nodes a new rescue login: {Advice.RotateSecrets}";
     }
 
@@ -74,8 +76,8 @@ internal static class LossAdvice
         name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns true if a new revision does not need the lost parameter. Kibana gets a new token, and the team may have deleted its own
-    /// secure setting on purpose.
+    /// Returns true if a new task definition would no longer refer to the lost SSM parameter. This applies to a Kibana token, which a
+    /// deployment replaces, and to a secure setting of the team, which may have been deleted on purpose.
     /// </summary>
     private static bool IsReplacedByARevision(SecretNames names, string name) =>
         IsOfKibana(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);

@@ -3,7 +3,10 @@ using Quorum.Infra.Kibana;
 
 namespace Quorum.Secrets;
 
-/// <summary>A lost key that cannot be recovered. Quorum only creates a new key if the user accepts the consequences.</summary>
+/// <summary>
+/// An encryption key whose SSM parameter was deleted, and which Quorum cannot recover. Quorum only creates a new key if the user accepts
+/// the consequences.
+/// </summary>
 /// <param name="Allowed">The value of <c>--allow</c> that permits a new key.</param>
 /// <param name="Cost">The consequences of creating a new key.</param>
 internal sealed record LostKey(string Parameter, string Allowed, string Cost)

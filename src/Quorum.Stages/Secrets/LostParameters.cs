@@ -10,7 +10,7 @@ namespace Quorum.Secrets;
 /// <summary>The SSM parameters that a deployed cluster still refers to, but that no longer exist.</summary>
 /// <param name="OfTasks">The lost parameters that a task needs to start.</param>
 /// <param name="OfLogins">The lost parameters that a user needs to log in.</param>
-/// <param name="Containers">The containers of the services' revisions.</param>
+/// <param name="Containers">The containers in the ECS services' task definitions.</param>
 /// <param name="Existing">The parameters that exist.</param>
 internal sealed record LostParameters(
     SecretNames Names,
@@ -22,7 +22,10 @@ internal sealed record LostParameters(
 {
     public IReadOnlyList<string> All => [.. OfTasks, .. OfLogins];
 
-    /// <summary>The accounts that an unfinished command is changing. Their missing parameters do not count as lost.</summary>
+    /// <summary>
+    /// The Elasticsearch accounts that an unfinished command is changing. Their SSM parameters may be missing temporarily, and are not
+    /// reported as lost.
+    /// </summary>
     public IReadOnlyList<string> HalfChanged { get; init; } = [];
 
     /// <exception cref="StageException">The role lacks permission to list the parameters, or AWS does not respond.</exception>
@@ -56,10 +59,12 @@ internal sealed record LostParameters(
 
     public static string NameOf(Secret secret) => secret.ValueFrom.Split(":parameter", 2)[^1];
 
-    /// <summary>Returns the containers of the services' revisions.</summary>
+    /// <summary>Returns the containers in the ECS services' task definitions.</summary>
     public static Task<List<ContainerDefinition>> ContainersAsync(StageContext context, CancellationToken cancellation) =>
         AwsFailures.Explain(
-            "The services' revisions could not be read", "ecs:Describe*, ecs:List*", () => ReadContainersAsync(context, cancellation));
+            "The ECS services' task definitions could not be read",
+            "ecs:Describe*, ecs:List*",
+            () => ReadContainersAsync(context, cancellation));
 
     private static async Task<List<ContainerDefinition>> ReadContainersAsync(
         StageContext context, CancellationToken cancellation)
@@ -74,8 +79,8 @@ internal sealed record LostParameters(
     }
 
     /// <summary>
-    /// Returns the lost parameters of Quorum's own users. A role with neither an active user nor a password counts as new, and a deployment
-    /// creates its first user.
+    /// Returns the lost SSM parameters of Quorum's own Elasticsearch users. If an Elasticsearch role has neither an active user nor a
+    /// password, nothing is reported: the role is treated as new, and the next deployment creates its first user.
     /// </summary>
     private static async Task<List<string>> OfOwnUsersAsync(
         SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)

@@ -15,10 +15,16 @@ namespace Quorum.Smoke;
 /// <summary>Verifies that the running cluster is in the expected state.</summary>
 internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Command
 {
-    /// <summary>The write probe creates an index, so it counts as a change. During a roll, such a test can only be a dry run.</summary>
+    /// <summary>
+    /// A smoke test with the write probe counts as a change to the cluster, because the probe creates a test index. While a roll is in
+    /// progress, such a test is therefore allowed only as a dry run.
+    /// </summary>
     public override Effect Effect => WriteProbe ? Effect.ChangesCluster : Effect.Reads;
 
-    /// <summary>An interrupted test is finished with the write probe on, because only the probe deletes leftover probe indices.</summary>
+    /// <summary>
+    /// The command to run after an interrupted smoke test. It enables the write probe, because only the probe deletes leftover test
+    /// indices.
+    /// </summary>
     public override Advice Finish => Advice.To("Smoke").With("--write-probe", "true");
 
     /// <summary>
@@ -37,10 +43,13 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
     public override void Check() => ReadResult(Root, Since);
 
-    /// <summary>Returns false, because a failed check has its own remedy and the probe has already deleted its index.</summary>
+    /// <summary>
+    /// Returns false: a failed smoke test leaves no unfinished work. The test index is already deleted, and each failed check prints its
+    /// own advice.
+    /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) => Task.FromResult(false);
 
-    /// <exception cref="StageException">A check has failed. The evidence is the <see cref="SmokeResult"/>.</exception>
+    /// <exception cref="StageException">A check has failed. The exception carries the <see cref="SmokeResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => TestAndReportAsync(run, WriteProbe);
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) => TestAndReportAsync(run, writes: false);
@@ -87,7 +96,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         };
         var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
 
-        // Start this read while the checks are still looking for a node, so that both requests share one command on the bastion.
+        // Read the expiry dates while the checks are still looking for a node, so that both requests share one SSM command on the bastion.
         var expiries = new ExpiryReader(cluster).ReadAsync(run.Cancellation);
         var result = await testing;
         if (cluster.Kibana is { } kibana)
@@ -136,8 +145,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     /// <summary>
-    /// Returns the root cause of the failed checks, whose advice replaces the checks' own advice. During a reshaping, the checks' advice
-    /// would be harmful: it clears the allocation and voting exclusions of a slot that is being removed.
+    /// Returns the root cause of the failed checks, so that its advice is printed instead of each check's advice. This matters while a slot
+    /// is being removed: the checks would advise clearing the allocation and voting exclusions that the removal needs.
     /// </summary>
     private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {

@@ -21,8 +21,8 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
 
     /// <summary>
-    /// Checks for duplicate volumes. A slot that is down does not block the update, because a deployment must still be able to revoke a
-    /// login.
+    /// Checks for slots whose tags are on several volumes. If such a slot is down, it causes only a warning, so that an urgent deployment,
+    /// such as one that revokes a login, is not blocked.
     /// </summary>
     /// <returns>A warning for each slot that has several volumes. The list is empty if the role cannot read the volumes.</returns>
     /// <exception cref="StageException">A duplicate volume is attached instead of the stack's volume.</exception>
@@ -78,9 +78,9 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
 
     // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
     private string RemedyFor(Conflict conflict) => conflict.IsOnlyAnotherAttached
-        ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} and delete that volume; "
-            + $"otherwise remove the tag: {Untag(conflict.OtherIds, settings)}"
-        : $"remove the tag: {Untag(conflict.OtherIds, settings)}";
+        ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
+            + $"and then delete {conflict.Own.VolumeId}; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}"
+        : $"untag the duplicate volume: {Untag(conflict.OtherIds, settings)}";
 
     private sealed record Conflict(string Slot, Volume Own, List<Volume> Others)
     {
@@ -89,6 +89,7 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
 
         public string Problem =>
-            $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, so no new instance can start that slot";
+            $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, "
+                + "so a new instance could not determine which volume to attach";
     }
 }

@@ -25,12 +25,13 @@ internal static class LostData
             : $"{lost}, and the other nodes do not report a copy of every shard. If the cluster stays red, see {Advice.Docs("red")}";
     }
 
-    /// <returns>Null for a resource that held no data, and for a volume.</returns>
+    /// <returns>A description of the lost data. Null if the resource held no data, or is a volume, which is reported separately.</returns>
     private static string? Of(GraphResource gone, string region) => gone.Type switch
     {
         AwsTypes.Bucket => $"every backup in {gone.Text("bucket")} is lost, because the bucket was deleted. The new bucket is empty. "
             + $"To take snapshots again, see {Advice.Docs("stack")}",
-        AwsTypes.Key => $"the key {gone.Id} is deleted, and a new key cannot decrypt the volumes, snapshots and secrets. "
+        AwsTypes.Key => $"the key {gone.Id} is deleted or pending deletion, "
+            + "and a new key cannot decrypt the volumes, snapshots and secrets. "
             + "If the KMS waiting period has not ended, cancel the deletion and then enable the key: "
             + LostKey.CommandToKeep(gone.Id, region),
         AwsTypes.LogGroup => $"the logs in {gone.Text("name")} are lost, because the log group was deleted",

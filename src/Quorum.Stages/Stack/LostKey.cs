@@ -10,14 +10,14 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Checks KMS when a plan would create the cluster's key although the volumes already use a key. The provider treats a key that is pending
-/// deletion as deleted, so a saved refresh removes it from the state permanently.
+/// Looks up the existing KMS key when a plan would create a new key although the volumes are already encrypted with one. This happens after
+/// a key was scheduled for deletion: a Pulumi refresh drops the key from the state, and cancelling the deletion does not add it back.
 /// </summary>
 internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation)
 {
     private const string Permission = "kms:DescribeKey";
 
-    /// <summary>Returns the command that cancels a key's deletion and enables the key, which KMS would leave disabled.</summary>
+    /// <summary>Returns the command that cancels a key's deletion and then enables the key. Cancelling alone leaves it disabled.</summary>
     public static string CommandToKeep(string? keyId, string region)
     {
         var options = $"--key-id {keyId} --region {region}";
@@ -48,7 +48,8 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
     }
 
     /// <summary>
-    /// Stops a dry run if the key is missing from the state. A dry run cannot adopt the key, so its plan would replace every volume.
+    /// Stops a dry run if the KMS key exists but is missing from Pulumi's state. A dry run cannot import the key, so its plan would wrongly
+    /// show a new key and the replacement of every volume.
     /// </summary>
     public async Task RequireNoneAsync(StackPlan plan)
     {
@@ -59,7 +60,8 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
             $"to add the key back to the state, ask an administrator to run {Advice.ProvisionInfra}");
     }
 
-    /// <returns>Null if the key is deleted or access is denied. The drift guard then protects the volumes.</returns>
+    /// <returns>Null if the key is deleted or access is denied. If the plan then replaces the volumes to use a new key, the check for
+    /// destructive changes refuses the plan.</returns>
     private async Task<KeyMetadata?> DescribeAsync(string arn)
     {
         try

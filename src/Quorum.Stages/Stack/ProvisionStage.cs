@@ -27,7 +27,7 @@ public sealed class ProvisionStage(
 {
     public const string Name = "ProvisionInfra";
 
-    /// <summary>The maximum number of state corrections: one each for the KMS key, the volumes and the tags.</summary>
+    /// <summary>How many times a run may correct Pulumi's state: once each for the KMS key, the volumes and the tags.</summary>
     private const int KindsOfCorrection = 3;
 
     internal Func<StackClients>? Clients { get; init; }
@@ -35,7 +35,7 @@ public sealed class ProvisionStage(
     /// <summary>Called with a plan that has passed all guards, just before the plan is applied.</summary>
     internal PlanCheck? BeforeUpdate { get; init; }
 
-    /// <summary>Null when the account is not to be checked.</summary>
+    /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster first uses it. Null skips this check.</summary>
     internal AccountFit? Fit { get; init; }
 
     /// <summary>Finds the volumes that were retired from their slots. Null if EC2 is not queried.</summary>
@@ -46,7 +46,7 @@ public sealed class ProvisionStage(
 
     internal CompleteWithout IsCompleteWithout { get; init; } = (_, _) => Task.FromResult(false);
 
-    /// <summary>Returns the release that last updated the stack, according to Quorum's own record.</summary>
+    /// <summary>Returns the Quorum version that last recorded a stack update in the deployment state in SSM.</summary>
     internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
@@ -81,7 +81,8 @@ public sealed class ProvisionStage(
         return former.AddTo(plan);
     }
 
-    /// <returns>The first plan that passed the guards. The plan of a retry would contain only the remaining steps.</returns>
+    /// <returns>The first plan that passed the safety checks, even if the update was retried. A retry's plan would omit the steps that were
+    /// already applied.</returns>
     private async Task<StackPlan> UpdateAsync(
         ClusterStack stack, QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -193,7 +194,7 @@ public sealed class ProvisionStage(
     private static async Task<StackPlan> PreviewOnlyAsync(
         ClusterStack stack, InfraConfig config, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
-        // The engine cannot preview a missing stack, and creating one would be a change.
+        // Pulumi cannot preview a stack that does not exist, and a dry run must not create the stack.
         var (profile, refresh) = (stack.Settings.Profile, stack.Settings.Provision.Refresh);
         if (!stack.State.Exists) return StackPlan.Between(null, ResourceGraph.Parse(await GraphExport.ExportAsync(config, profile)));
 

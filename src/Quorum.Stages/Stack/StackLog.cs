@@ -43,8 +43,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     }
 
     /// <summary>
-    /// Records that an older release has reverted the stack. Creates and updates are then also printed by name, because they restore what
-    /// that release removed.
+    /// Records that a deployment with an older Quorum release has undone a newer release's changes to the stack. The log then names each
+    /// created or updated resource instead of counting them, to show what this run restores.
     /// </summary>
     /// <returns>The warning to print.</returns>
     public string NoteRevertByOlderRelease(StackPlan plan)

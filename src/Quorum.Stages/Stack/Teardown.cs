@@ -18,13 +18,14 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     private const string SnapshotBucket = "snapshot-bucket";
 
     /// <summary>
-    /// True if an earlier run has validated the names, so a name that is missing from the stack has already been deleted.
+    /// True if an earlier run has validated the names of the resources to delete. A name that is missing from the stack is then treated as
+    /// already deleted, not as a typo.
     /// </summary>
     public bool AreNamesChecked { get; init; }
 
     /// <summary>
-    /// The outcome if the stack does not exist on AWS, otherwise null. StackGuard has already verified that the cluster does not exist
-    /// either.
+    /// The "nothing to delete" outcome for an AWS profile that has no stack, otherwise null. StackGuard has already verified that no
+    /// cluster exists without its stack.
     /// </summary>
     public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
         ? null
@@ -111,7 +112,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         }
         catch (StackException failure) when (failure.FailedDeletes.Count > 0)
         {
-            // Ignore errors in saving the repair note, so that the original failure is reported.
+            // Record the failed deletions for the next run. Ignore errors in recording them, so that the original failure is reported.
             await stack.NoteForRepairAsync([], failure.FailedDeletes, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }

@@ -10,17 +10,20 @@ namespace Quorum.Updates;
 /// <param name="packaged">The folder with the packages' lock files, or null for the template folder next to the build.</param>
 internal sealed partial class Update(string root, string? packaged = null)
 {
-    /// <summary>A repository without a lock file comes from this release.</summary>
+    /// <summary>The Quorum release that is assumed to have created a repository that has no template lock file.</summary>
     private static readonly Version WithoutALock = new(1, 0, 0);
 
     private readonly string _packaged = packaged ?? Path.Combine(AppContext.BaseDirectory, "template");
 
     private string PackagesLock => Path.Combine(_packaged, "template.lock.json");
 
-    /// <summary>The lock to assume for the earliest repositories, which have no lock file of their own.</summary>
+    /// <summary>The template lock file to use for repositories that were created before Quorum wrote such a file.</summary>
     private string FirstLock => Path.Combine(_packaged, "first.lock.json");
 
-    /// <summary>The workflows as early releases wrote them, because the lock files of those releases do not include workflows.</summary>
+    /// <summary>
+    /// The file with the original workflows of early Quorum releases. It is needed because the template lock files of those releases do not
+    /// include the workflows.
+    /// </summary>
     private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
 
     private string OwnLock => At(TemplateLock.InRepository);
@@ -106,7 +109,7 @@ internal sealed partial class Update(string root, string? packaged = null)
             .Advising($"review the changes with git diff; then run {Advice.Plan}");
     }
 
-    /// <param name="last">The text that the team's file came from, or null if the file is new in this version.</param>
+    /// <param name="last">The file's text in the previous template version, or null if the file is new in this version.</param>
     private FileEdit? Edit(string path, string? last, string next)
     {
         var file = At(path);
@@ -114,7 +117,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         // A file that the team has deleted stays deleted.
         if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
 
-        // The team always sets QuorumVersion itself, so a different version must not count as an edit.
+        // The team chooses QuorumVersion. Copy its value into the old and new template texts, so that it cannot cause a merge conflict.
         var teams = Read(file);
         var version = VersionElement().Match(teams);
         if (version.Success)

@@ -13,16 +13,14 @@ using Quorum.Smoke;
 namespace Quorum.Verification;
 
 /// <summary>
-/// Checks the prerequisites of a deployment, with the permissions of the task execution role. Its test writes to the log and the snapshot
-/// repositories do not change the cluster, so it can run during a roll.
+/// Checks the prerequisites of a deployment, including the access of the task execution role. It can run during a roll, because the test
+/// data that it writes to the log and the snapshot repositories does not change the cluster.
 /// </summary>
 internal sealed record VerifyCommand : Command
 {
     public override Effect Effect => Effect.Reads;
 
-    /// <exception cref="StageException">
-    /// A check failed. The exception's evidence is the <see cref="VerifyResult"/>.
-    /// </exception>
+    /// <exception cref="StageException">A check failed. The exception carries the <see cref="VerifyResult"/>.</exception>
     public override Task<StageOutcome> RunAsync(CommandRun run) => VerifyAsync(run, writes: true);
 
     /// <summary>Runs all checks except those that write to the log or to a snapshot repository.</summary>
@@ -57,7 +55,7 @@ internal sealed record VerifyCommand : Command
         return outcome;
     }
 
-    /// <summary>Returns null while no slot has an instance.</summary>
+    /// <summary>Returns a client for the cluster, or null if no slot has an instance yet.</summary>
     private static async Task<ElasticsearchClient?> ConnectAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)
     {

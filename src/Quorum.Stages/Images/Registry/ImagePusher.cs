@@ -54,7 +54,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         (
             "registry cannot write",
             $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),
-        ("no space left on device", "The disk is full: docker system df, then docker system prune."),
+        ("no space left on device", "The disk is full: check its usage with docker system df, then free space with docker system prune."),
         ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Again}"),
         (
             "denied|403 Forbidden",
@@ -62,7 +62,8 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
                 + "BatchCheckLayerAvailability on the repository."),
         (
             "http response to https client|certificate",
-            "The engine does not trust this registry. Install the certificate authority of your proxy; for the embedded registry, add its "
+            "The Docker engine does not trust this registry. If you use a proxy, install its certificate authority. "
+                + "For the embedded registry, add its "
                 + "address to insecure-registries in Docker's daemon.json, or mark it insecure in Podman's registries.conf."),
     ];
 

@@ -24,7 +24,7 @@ public sealed record ScanException(string Name, DateOnly Until, string Reason)
             var exceptions =
                 JsonSerializer.Deserialize<List<ScanException>>(File.ReadAllText(file), JsonFormats.Strict) ?? [];
             return exceptions.Find(exception => string.IsNullOrWhiteSpace(exception.Reason)) is { } silent
-                ? throw new JsonException($"{silent.Name} gives no reason")
+                ? throw new JsonException($"the exception for {silent.Name} gives no reason")
                 : exceptions;
         }
         catch (JsonException error)

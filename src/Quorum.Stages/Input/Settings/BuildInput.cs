@@ -4,8 +4,8 @@ using Quorum.Input.Settings;
 namespace Quorum.Settings;
 
 /// <summary>The targets and parameter values of a run.</summary>
-/// <param name="Values">The effective values. Most parameters have one value. A parameter of key-value pairs has a value from each source,
-/// with the highest precedence first.</param>
+/// <param name="Values">The effective parameter values. Most parameters have one value. A parameter that takes key-value pairs has one
+/// value for each source that sets it (command line, environment or file), with the highest precedence first.</param>
 /// <param name="OtherVariables">The environment variables whose names do not match a parameter.</param>
 /// <param name="Problems">The errors in the input. No target may run if there are any.</param>
 public sealed record BuildInput(
@@ -20,7 +20,7 @@ public sealed record BuildInput(
     /// <summary>Whether the command line contains <c>--help all</c>.</summary>
     public bool WantsAllHelp { get; init; }
 
-    /// <summary>Reads the same command line and variables again, with other parameter files.</summary>
+    /// <summary>Parses the same command line and environment variables again, but with a different set of parameter files.</summary>
     internal Func<Func<string, string?>, BuildInput>? WithFiles { get; init; }
 
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
@@ -34,7 +34,7 @@ public sealed record BuildInput(
 
     public bool IsOn(string name) => Text(name) == "true";
 
-    /// <summary>Adds the location of the invalid value to each problem that a later check found.</summary>
+    /// <summary>Adds to each validation problem where its invalid value was set, for example in which parameter file.</summary>
     public InputException Located(InputException refusal) =>
         new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? PlaceOf(problem) }))]);
 

@@ -38,7 +38,8 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
     }
 
     /// <summary>
-    /// Returns an error for each command-line parameter that has no effect, because the user expects it to change something.
+    /// Returns an error for each command-line parameter that has no effect. A warning is not enough, because a user who types a parameter
+    /// expects it to change something.
     /// </summary>
     public static IEnumerable<InputProblem> Refusals(InfraConfig infra, BuildInput input) =>
         WithoutEffect(infra, input).Where(IsRefused);

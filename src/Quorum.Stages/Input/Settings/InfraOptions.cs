@@ -138,7 +138,7 @@ public static partial class InfraOptions
     private static QuorumSettings? SetRefresh(QuorumSettings settings, string value) =>
         TypedText.ParseBoolean(value) is { } refresh ? settings with { Provision = settings.Provision with { Refresh = refresh } } : null;
 
-    /// <summary>Returns the value in the form that the infrastructure reads.</summary>
+    /// <summary>Converts an option's value to the text format of the stack's configuration.</summary>
     private static string Normalized(InfraConfigKey key, string value)
     {
         if (key.Property.PropertyType == typeof(bool) && TypedText.ParseBoolean(value) is { } truth) return truth ? "true" : "false";

@@ -36,7 +36,7 @@ internal static class ConsoleText
         console.Print(around[^1]);
     }
 
-    /// <summary>Returns a message as a part of a larger screen.</summary>
+    /// <summary>Returns a message as a renderable element, which the caller can combine with other elements on one screen.</summary>
     public static IRenderable Message(this IAnsiConsole console, string text, Color? colour = null)
     {
         var lines = console.Fit(text).ReplaceLineEndings("\n").Split('\n');

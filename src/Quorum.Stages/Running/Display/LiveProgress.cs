@@ -13,15 +13,18 @@ namespace Quorum.Reporting;
 public sealed class LiveProgress : IProgress<StageProgress>
 {
     /// <summary>
-    /// The minimum time between log lines. The first value applies in verbose mode, to an item whose state has not changed. The second
-    /// applies in normal mode, to all lines.
+    /// The minimum time between log lines. In verbose mode, <c>LineEvery</c> applies to each item whose state has not changed. In normal
+    /// mode, <c>AnyLineEvery</c> applies to all lines.
     /// </summary>
     private static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(15), AnyLineEvery = TimeSpan.FromSeconds(30);
 
     /// <summary>Updates the time on the screen while nothing is reported, e.g. during the minutes in which a node stops.</summary>
     private static readonly TimeSpan DrawEvery = TimeSpan.FromSeconds(1);
 
-    /// <summary>A log gets a line after this much silence. The gap then stays below 30 s even if the timer fires late.</summary>
+    /// <summary>
+    /// The time without output after which a progress line is logged. It leaves a margin, so that lines are less than 30 s apart even if
+    /// the timer fires late.
+    /// </summary>
     private static readonly TimeSpan LongestSilence = TimeSpan.FromSeconds(25);
 
     /// <summary>A wait is only shown after this delay. Most waits are shorter and would make the display flicker.</summary>
@@ -40,7 +43,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
     internal LiveProgress(IAnsiConsole console, IClock clock, bool everything) =>
         (_console, _clock, _everything, _lastPrinted, _reported) = (console, clock, everything, clock.Now, clock.Now);
 
-    /// <summary>False for work that draws on the screen itself.</summary>
+    /// <summary>Whether the progress line is redrawn in place. False if the running command draws its own display.</summary>
     internal bool DrawsInPlace { get; init; } = true;
 
     /// <summary>Runs the work and shows its progress on the console.</summary>
@@ -87,7 +90,7 @@ public sealed class LiveProgress : IProgress<StageProgress>
         }
     }
 
-    /// <summary>Takes the line off the screen until the next report, so that the work can print or ask something.</summary>
+    /// <summary>Erases the progress line until the next progress report, so that the command can print a message or a prompt.</summary>
     internal void Clear()
     {
         lock (_lock)
@@ -105,14 +108,17 @@ public sealed class LiveProgress : IProgress<StageProgress>
             var now = _clock.Now;
             Draw(now);
             if (name is null || _live is not null || now - _lastPrinted < LongestSilence) return;
-            // On a terminal, work that reports nothing may have a display of its own.
+            // On a terminal, a command that has reported no progress may be drawing its own display, which must not be overwritten.
             var hasOwnDisplay = _latest is null && Terminal.DrawsInPlace(_console);
             var present = Waiting(now) ?? (hasOwnDisplay ? null : StillWorking(name, now));
             if (present is not null) Print(present, now);
         }
     }
 
-    /// <summary>Builds a "still working" line. It shows the last report with its age, because that step may have finished.</summary>
+    /// <summary>
+    /// Builds a "still working" line from the last progress report. The line includes the report's age, because the reported step may have
+    /// finished since then.
+    /// </summary>
     private StageProgress StillWorking(string name, DateTimeOffset now)
     {
         var silence = Durations.Text(now - _reported);

@@ -24,7 +24,7 @@ internal sealed class LiveScreen(IAnsiConsole console)
         _drawn = [.. lines, .. last];
         console.Write(new Verbatim([moveUpAndErase, .. _drawn.SelectMany(line => line.Append(Segment.LineBreak))]));
 
-        // The cursor needs the last row.
+        // Keep the terminal's last row free for the cursor.
         bool Fits() => RowsOf(lines) + RowsOf(last) < console.Profile.Height;
     }
 

@@ -4,7 +4,7 @@ using Quorum.Input.Settings;
 
 namespace Quorum.Reporting;
 
-/// <summary>Makes suggested commands fit this run, so that they can be copied as they are.</summary>
+/// <summary>Adds this run's profile and options to suggested commands, so that the user can copy them without editing.</summary>
 public static partial class NextCommand
 {
     /// <summary>
@@ -26,8 +26,8 @@ public static partial class NextCommand
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
     /// <summary>
-    /// Splits a step of advice into commands and prose. The prose is searched for commands too, because released public types store their
-    /// commands as plain text.
+    /// Splits one step of an error's advice into commands and prose. Plain text is also searched for commands, because some types of
+    /// Quorum's public API store their advice as a plain string.
     /// </summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
         from part in step.Parts

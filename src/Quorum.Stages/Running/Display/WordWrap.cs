@@ -20,7 +20,9 @@ internal static partial class WordWrap
     private const string OwnCommand =
         $@"\./build\.sh\S*(?:{Space}(?:(?:Docs|Curl|--[a-z-]+) (?!--){Word}|(?=[-A-Z/'<>|&]){Word}|(?<=[<>|&] ){Word}))*";
 
-    /// <summary>Another program's arguments are not known, so its command lasts until the end of the clause.</summary>
+    /// <summary>
+    /// Matches a command of a program other than Quorum. Its syntax is unknown, so the match extends to the end of the clause.
+    /// </summary>
     private const string OtherCommand =
         $"(?:aws|cd|curl|docker|dotnet|eval|gh|git|pulumi|python3|rm|sudo|(?:node|source)(?= artifacts/))(?:{Space}{Word})+";
 

@@ -60,7 +60,7 @@ public sealed partial class RestoreSource
 
     public RepositoryGoal Repository { get; }
 
-    /// <summary>The bucket's name if its region is unknown, because the name has no region and the user specified none.</summary>
+    /// <summary>The bucket's name if neither that name nor the user specifies the bucket's region. Otherwise null.</summary>
     internal string? BucketWithoutRegion { get; }
 
     /// <summary>Identifies the bucket and the folder.</summary>
@@ -153,7 +153,7 @@ public sealed partial class RestoreSource
         var (entry, hint) = place.Folder == "" ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)") : (from, "");
         throw new StageException(
             $"{from} does not identify one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
-            $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator: {Advice.ProvisionInfra}");
+            $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator run {Advice.ProvisionInfra}");
 
         bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
 
@@ -182,7 +182,7 @@ public sealed partial class RestoreSource
         if (matching.Count == 1) return matching[0].LocalSnapshotFolder;
 
         var known = others.Select(AppliedGraph.ClusterName).OfType<string>().ToList();
-        var choices = known is [] ? "" : $" Its other clusters with snapshots are {RestoreSelection.Listed(known)}.";
+        var choices = known is [] ? "" : $" The other local clusters with snapshots are {RestoreSelection.Listed(known)}.";
         var ownFolder = Path.GetRelativePath(settings.Root, settings.LocalSnapshotFolder);
         var again = Advice.Again.With(option, "moved/");
         throw new StageException(

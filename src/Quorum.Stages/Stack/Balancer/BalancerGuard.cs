@@ -9,8 +9,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Balancer;
 
 /// <summary>
-/// Stops a plan that replaces the clients' load balancer. Its name is fixed, so Pulumi first deletes its listener and then the
-/// balancer. AWS refuses the second step while an endpoint service uses it.
+/// Stops a plan that replaces the clients' load balancer. The new load balancer has the same name, so Pulumi must first delete the old
+/// listener and load balancer. If an endpoint service uses the load balancer, AWS refuses to delete it, and it is left without a listener.
 /// </summary>
 internal static class BalancerGuard
 {
@@ -26,12 +26,15 @@ internal static class BalancerGuard
             .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
     }
 
-    /// <summary>Returns true if this guard caused the refusal. It cannot be overridden from a parameter file.</summary>
+    /// <summary>
+    /// Returns true if the update was refused because it would replace the load balancer. A parameter file cannot override that refusal.
+    /// </summary>
     public static bool HasStopped(StageException refusal) => refusal.Message.Contains(Stopped, StringComparison.Ordinal);
 
     /// <summary>
-    /// Marks the load balancer as replaced if a subnet is swapped for another in the same zone. Comparing two resource graphs does not show
-    /// this. A change of zone is no replacement, because <see cref="PreviousSubnets"/> applies it in place.
+    /// Marks the load balancer as replaced if a subnet is swapped for another in the same zone. A plan that only compares the old and new
+    /// resource definitions shows that swap as an update. Moving to a different zone needs no replacement, because
+    /// <see cref="PreviousSubnets"/> applies that change in place.
     /// </summary>
     public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
     {
@@ -59,7 +62,7 @@ internal static class BalancerGuard
                 $"undo the change to the load balancer's subnets, in the settings or in the account, then {Advice.Again}\n"
                     + "to replace the load balancer, first delete the VPC endpoints, "
                     + "and deploy the previous settings without \"endpointPrincipals\"");
-        // If the entire cluster moves to another VPC, the drift guard already requires confirmation.
+        // If the entire cluster moves to another VPC, the user must already confirm that move with --allow, so do not ask twice.
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
         throw new StageException(

@@ -13,19 +13,19 @@ using Quorum.Stack.Graph;
 namespace Quorum.Provisioning.Plan;
 
 /// <summary>What ProvisionInfra would create, computed without an account.</summary>
-/// <param name="Json">The graph as exported.</param>
+/// <param name="Json">The planned resources, exported as JSON.</param>
 public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff, IReadOnlyList<PolicyFinding> Findings)
 {
     internal const string NoChange = "No resource changes.\n";
 
     /// <summary>
-    /// The limits for listing additions and tag-only changes. Other changes, removals, and new resources that hold data or run a node are
-    /// always listed in full.
+    /// The maximum numbers of added resources and of tag-only changes that a plan lists by name. The limits do not apply to other changes,
+    /// to removals, or to new resources that hold data or run a node.
     /// </summary>
     private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
 
-    /// <param name="since">An earlier graph to compare with. If null, the embedded AWS uses the graph that was last applied. On a real
-    /// account, the changes come from Pulumi's preview instead.</param>
+    /// <param name="since">An earlier export of the stack's resources to compare with. If null, a plan for the embedded AWS is compared
+    /// with the resources that were last applied, and a plan for a real account takes its changes from Pulumi's preview.</param>
     public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
         var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
@@ -42,7 +42,9 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
 
     internal Prices Prices { get; init; } = Prices.Table;
 
-    /// <summary>The final graph, used for pricing. Unlike <see cref="Graph"/>, it omits slots that stay only until drained.</summary>
+    /// <summary>
+    /// The resources that are priced. Unlike <see cref="Graph"/>, they exclude slots that will be removed after draining.
+    /// </summary>
     internal ResourceGraph Billed
     {
         get => field ?? Graph;
@@ -53,7 +55,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal IReadOnlyCollection<Product> Products =>
         [.. BilledItems.Of(Billed).Concat(BilledItems.Of(Before ?? Billed)).SelectMany(item => item.Parts)];
 
-    /// <summary>Whether the stack's outputs differ. The later stages read them.</summary>
+    /// <summary>Whether the plan changes the stack's outputs, which the later stages read.</summary>
     internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
 
     internal IEnumerable<string> BrokenPolicies => Findings.Select(finding => $"Policy broken: {finding}");
@@ -84,7 +86,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         return text.ToString();
     }
 
-    /// <summary>Formats only the differences from the earlier graph, and their effect on the price.</summary>
+    /// <summary>Formats only the added, changed and removed resources, and their effect on the price.</summary>
     internal string RenderComparison() => RenderDiff() + PriceChange switch
     {
         "" => Diff.IsEmpty ? "" : "\nThe price stays the same.\n",

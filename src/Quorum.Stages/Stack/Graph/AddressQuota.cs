@@ -17,8 +17,8 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
 
     private const string Attribute = "vpc-max-elastic-ips", QuotaCode = "L-0263D0A3";
 
-    /// <param name="needed">The number of addresses that the plan creates. Pulumi releases old addresses only at the end of an
-    /// update.</param>
+    /// <param name="needed">The number of addresses that the plan creates. Addresses that the plan deletes are not subtracted, because
+    /// Pulumi releases them only at the end of an update.</param>
     /// <exception cref="StageException">The new addresses would exceed the quota.</exception>
     public async Task RequireAsync(int needed, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -44,7 +44,8 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
     }
 
     /// <summary>
-    /// Returns null if AWS denies the request, because a role that cannot list addresses may still be allowed to create them.
+    /// Returns the number of Elastic IPs in use and the quota, or null if AWS denies the request. A denial is not an error, because a role
+    /// that cannot list addresses may still be allowed to create them.
     /// </summary>
     private Task<(int Used, int Quota)?> ReadOrNullAsync(
         IProgress<StageProgress> progress, CancellationToken cancellation) =>

@@ -24,8 +24,8 @@ internal static class FixedOptions
     }
 
     /// <summary>
-    /// Refuses to remove kmsKey from an existing cluster. The drift guard catches a different key, which replaces the volumes, but a plan
-    /// that only removes the option appears harmless.
+    /// Refuses to remove the kmsKey option from an existing cluster, because the slots would lose access to the key. The check for
+    /// destructive changes misses this case: unlike a change of key, removing the option replaces no volume.
     /// </summary>
     public static void RequireKeyToStay(ResourceGraph stack, InfraConfig config)
     {

@@ -69,7 +69,7 @@ public sealed record SlotChange(
             + Lines(lost.Take(ShardsNamed))
             + more;
         Remedy remedy = running.Count == 0
-            ? "to get the copies back, declare these slots again and deploy"
+            ? "to make the shard copies available again, add these slots back to the settings and deploy"
             : MoveShardsAway();
         throw new StageException(message, $"{KeepThem}\n{remedy}");
     }
@@ -82,7 +82,7 @@ public sealed record SlotChange(
         why);
 
     /// <summary>Describes each shard that would lose its last copy.</summary>
-    /// <param name="running">The leaving slots that are in the cluster.</param>
+    /// <param name="running">The slots that would lose their volume and whose nodes are currently in the cluster.</param>
     private List<string> LostShards(IReadOnlyList<ShardCopy> copies, List<string> running)
     {
         var absent = Words.List(Leaving.Except(running));
@@ -124,7 +124,7 @@ public sealed record SlotChange(
     {
         if (Wanted.NodeGroups.Length > 0)
             return $"set NodeGroups.{group}.VolumeSize to {size}, "
-                + $"or rename the group: its data then moves to new slots";
+                + $"or rename the group to get smaller volumes: its data then moves to new slots";
 
         if (group == NodeGroup.Master) return $"set \"masterVolumeSize\": {size} in InfraOptions and run the command again";
 

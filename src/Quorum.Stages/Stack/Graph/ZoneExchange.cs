@@ -20,8 +20,8 @@ internal sealed record StackZone(string Letter, string Block, bool HasNat)
 }
 
 /// <summary>
-/// Replaces one availability zone with another. The new zone gets its own address range. Nothing in the old zone is deleted, because AWS
-/// may be unable to delete resources there.
+/// Replaces one availability zone with another. The new zone gets its own address range. Nothing in the old zone is deleted, because
+/// deletions can fail while that zone has an outage.
 /// </summary>
 internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone> present)
 {
@@ -69,7 +69,7 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
 
         var letters = Words.List(Undeclared.Select(zone => zone.Letter));
         throw new StageException(
-            $"The stack update was refused. Zones {letters} are no longer declared, "
+            $"The stack update was refused. Zones {letters} are no longer declared in the settings and still have subnets, "
                 + "but the VPC has enough addresses to keep only one undeclared zone.",
             $"replace one zone at a time, and delete the old zone before you replace the next: {Advice.Docs("zone-lost")}");
     }

@@ -43,8 +43,8 @@ internal static class CoordinationChecks
             $"{DeployClearsIt}; if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
             (seen, _) => seen.Settings.Judge(LeftoverSettings)),
         new("no-initial-master-nodes",
-            "With this setting, a node that loses its volume may form a second cluster. To set the bootstrapped flag "
-                + $"(SSM parameter /quorum/<cluster>/bootstrapped) and restart the slot, run {Advice.RollService}",
+            "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. To record that the cluster "
+                + $"has formed (SSM parameter /quorum/<cluster>/bootstrapped) and restart the slot, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
             "The elected master is overloaded. List its queue with "
@@ -109,13 +109,13 @@ internal static class CoordinationChecks
         var with = nodes.Where(node => node.Settings.GetValueOrDefault("cluster.initial_master_nodes") is { Length: > 0 }).ToList();
         var first = with.Where(node => node.Started < bootstrapped).ToList();
         var why = bootstrapped is null
-            ? "and the bootstrapped flag is not set"
-            : "although it started after the bootstrapped flag was set";
+            ? "and SSM does not record that the cluster has formed"
+            : "although it started after SSM recorded that the cluster has formed";
         return Of(
             [.. with.Except(first).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
             first.Count == 0
                 ? "no node has cluster.initial_master_nodes"
-                : $"the setting remains on {string.Join(", ", first.Select(node => node.Name))} from the cluster's first start; "
-                    + "the bootstrapped flag is set, so the next restart removes the setting");
+                : $"cluster.initial_master_nodes remains on {string.Join(", ", first.Select(node => node.Name))} "
+                    + "from the cluster's first start; the next restart removes the setting");
     }
 }
