@@ -43,7 +43,7 @@ public sealed class SlotChangeTests
     [Fact]
     public void KeptVolumes_Named_StayOnlyWhileAShardHasNoCopy()
     {
-        Expect("declare these slots again", () => Require(ShardState.Unassigned, null));
+        Expect("add these slots back to the settings", () => Require(ShardState.Unassigned, null));
         Expect(null, () => Require(ShardState.Relocating, "es-a1"));
 
         static void Require(ShardState state, string? node) =>

@@ -159,7 +159,8 @@ public sealed class RollDriverTests
                 + "starting or running (expected version 2 of launch template lt; time limit 2 s); unlock => Halted instance-late"),
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
-                + "every node of the cluster runs a newer version and refuses it: the rollback cannot finish; unlock => Halted old-among-new"),
+                + "every node of the cluster runs a newer version and refuses older nodes: the rollback cannot finish; "
+            + "unlock => Halted old-among-new"),
         ["record read refused"] = (One, Calm, At("read the record", Refused),
             "lock; unlock => the roll's saved progress cannot be read from SSM: no right"),
         ["ECS unread once, and it does not start"] = (One, Calm, Once("read ECS", Throttled) + At("read ECS", DoesNotStart),

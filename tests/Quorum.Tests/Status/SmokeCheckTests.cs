@@ -76,7 +76,7 @@ public sealed class SmokeCheckTests
         new(
             "initial masters without the flag",
             "no-initial-master-nodes",
-            "flag is not set",
+            "SSM does not record that the cluster has formed",
             Initial,
             e => e with { BootstrappedAt = null }),
         new("a task stuck in the queue", "pending-tasks", "put-mapping has been queued for 120 s",

@@ -128,7 +128,9 @@ public sealed class NodeAsJudgeTests : LabScenario
         var plan = await Cluster.PlanAsync(keepsImage: false);
 
         await File.WriteAllTextAsync(plugins, before);
-        Assert.Contains("warning: this deployment may fix this error from the running nodes: cluster/index-templates/odd.yml", plan);
+        Assert.Contains(
+            "warning: the running nodes reject a definition, but may accept it after this deployment: cluster/index-templates/odd.yml",
+            plan);
     }
 
     [Fact]

@@ -205,7 +205,8 @@ public sealed class OnCallTests : LabScenario
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
 
         var refused = await Lab.RunAsync("Deploy");
-        Assert.Matches("(?s)60 → 30 days.*the cluster cannot be read now, so the definitions in cluster/.*--allow stack-removals", refused.Output);
+        Assert.Matches(
+            "(?s)60 → 30 days.*the cluster cannot be read now, so the definitions in cluster/.*--allow stack-removals", refused.Output);
 
         var confirmed = await Lab.RunAsync($"Deploy {Confirm}");
         Assert.Matches("(?s)cluster/ was not applied.*365d → 7d", confirmed.Output);

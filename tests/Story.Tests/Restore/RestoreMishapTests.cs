@@ -43,7 +43,8 @@ public sealed class RestoreMishapTests : LabScenario
         await BlockAsync("films", "null");
         await Lab.SendAsync("DELETE", "/films/_doc/1");
         await BlockAsync("films", "true");
-        Assert.Matches(@"These indices were not repaired: films\s+films: Index films differs from the temporary copy", await RefusedAsync());
+        Assert.Matches(
+            @"These indices were not repaired: films\s+films: Index films differs from the temporary copy", await RefusedAsync());
         Assert.Equal(["films"], await BlockedAsync());
 
         await Lab.SendAsync("POST", "/films/_close");

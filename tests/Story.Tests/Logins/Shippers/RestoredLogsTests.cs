@@ -61,7 +61,8 @@ public sealed class RestoredLogsTests : LabScenario
 
         var asked = await Lab.RunAsync("RestoreData --restore-indices gauges");
 
-        Assert.Matches($"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the repair: .* --confirm", asked.Output);
+        Assert.Matches(
+            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the repair: .* --confirm", asked.Output);
     }
 
     [Fact]
