@@ -63,7 +63,7 @@ public sealed class OutputTests(Ward ward)
         BadInputProcessTests.Refused(await RunAsync("./build.sh LocalDown --forget --cluster-name second"), refusal);
         try
         {
-            foreach (Match advice in Regex.Matches(refused.Output, "(?<=both: |then: ).*")) await OutputOfAsync(advice.Value);
+            foreach (Match advice in Regex.Matches(refused.Output, "(?<=create a profile: |then: ).*")) await OutputOfAsync(advice.Value);
             // Without a cluster name on the command line, a command applies to the profile's existing cluster.
             ward.Copy.Write(".nuke/parameters.local-second.json", "{}");
 

@@ -27,7 +27,7 @@ internal enum Expiry
 /// <summary>Lets the certificates expire during or after a command, and then follows the printed advice.</summary>
 internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState start, DateTimeOffset ends)
 {
-    private const string RestartThem = "restart (the|any) applications";
+    private const string RestartThem = "restart the applications";
 
     /// <summary>The certificates' remaining validity at the start. Every command takes less virtual time than this.</summary>
     private static readonly TimeSpan Left = TimeSpan.FromHours(1);

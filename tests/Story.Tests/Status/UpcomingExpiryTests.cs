@@ -100,7 +100,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
 
         var plan = await Lab.MustAsync("Plan");
 
-        Assert.Contains("Deploy would replace 1 API key;", plan.Output);
+        Assert.Contains("Deploy would replace 1 API key\n", plan.Output);
         Assert.Contains("the API key of shop does not work (it was invalidated): Deploy replaces it; then restart", plan.Output);
         await Lab.MustAsync("Deploy");
         Assert.Contains("Deploy would change nothing", (await Lab.MustAsync("Plan")).Output);
