@@ -17,7 +17,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("AWS region")]
     sealed string? DeployRegion => TryGetValue(() => DeployRegion);
 
-    [Parameter("An AWS region that is newer than this version of Quorum; set it so that DeployRegion accepts that region")]
+    [Parameter("A new AWS region that this version of Quorum does not know yet; set it so that DeployRegion accepts that region")]
     sealed string? NewRegion => TryGetValue(() => NewRegion);
 
     [Parameter("The 12-digit ID of the AWS account to deploy into; any other account is refused")]
@@ -92,7 +92,7 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProbe => TryGetValue(() => WriteProbe);
 
-    [Parameter("Whether a roll writes to its own test indices to prove that no write is lost; "
+    [Parameter("Whether Quorum writes to test indices during a roll to prove that no write is lost; "
         + "defaults to the value of WriteProbe")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);

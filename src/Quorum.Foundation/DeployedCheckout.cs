@@ -6,15 +6,16 @@ namespace Quorum.Foundation;
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
     /// <summary>
-    /// The words that join two commands in a piece of advice: a dry run, then the real run. Quorum advises the dry run when no commit
-    /// matches the deployed files, because deploying any commit may then introduce changes.
+    /// The words that Quorum prints between a suggested dry run and the real command. Quorum suggests a dry run first when no commit
+    /// matches the deployed files, because deploying any commit may then change the cluster unexpectedly.
     /// </summary>
     public const string DryRunFirst = "and if its plan is what you expect";
 
     private const int ShortId = 8;
 
     /// <summary>
-    /// Whether the stack was deployed from a later commit than the nodes. Deploying the nodes' commit must not revert the stack.
+    /// Whether the stack was deployed from a later commit than the nodes. If so, a suggested deployment from the nodes' older commit must
+    /// leave the stack unchanged.
     /// </summary>
     public bool KeepsTheStack { get; init; }
 

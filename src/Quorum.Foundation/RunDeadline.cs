@@ -36,7 +36,8 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
         var job = TimeOf(text);
         if (job is null && !string.IsNullOrEmpty(text))
             throw new StageException(
-                $"{JobVariable} is not a valid time.", "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
+                $"The job's deadline in the environment variable {JobVariable} is not a valid time.",
+                "set it to seconds since 1970, or to a time such as 2027-01-31T18:00:00Z");
 
         // Only session credentials in environment variables set a deadline. Other credentials are renewed automatically.
         var hasSession = usesAws && !string.IsNullOrEmpty(variable("AWS_SESSION_TOKEN"));

@@ -63,15 +63,15 @@ public static class HaltReason
 
     public static Finding StopStuck(RollView view, int slot) => new(
         "stop-stuck",
-        $"the task of {view.NameOf(slot)} is not STOPPED {Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after "
-            + $"the stop request",
+        $"ECS has still not stopped the task of {view.NameOf(slot)}, "
+            + $"{Words.Span(view.Policy.StopTimeout + view.Policy.StopGrace)} after the stop request",
         $"to check whether the slot's ECS agent is connected, run {Advice.Status}; "
             + $"when the task has stopped, run again, and the roll starts {view.NameOf(slot)} first"
             + $"\nsee {Advice.Docs("stuck-roll")}");
 
     public static Finding SlotNotUp(RollView view, int slot) => new(
         "slot-not-up",
-        $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not touch that slot",
+        $"{view.NameOf(slot)} is not in the cluster{SlotFailure.Why(view, slot)}. This roll did not stop that slot, but needs it to rejoin",
         $"bring {view.NameOf(slot)} back, then run again; {LogsOf(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>
@@ -137,8 +137,8 @@ public static class HaltReason
 
     public static Finding VotersMissing(int voters, int whole) => new(
         "voters-missing",
-        $"the voting configuration has only {voters} of the expected {whole} slots",
-        "check GET /_cluster/state?filter_path=metadata.cluster_coordination, then run again");
+        $"Elasticsearch's voting configuration has only {voters} of the expected {whole} master-eligible nodes",
+        "to see which nodes vote, check GET /_cluster/state?filter_path=metadata.cluster_coordination, then run again");
 
     // ---- instances ----------------------------------------------------------------------------------------------------------------------
 

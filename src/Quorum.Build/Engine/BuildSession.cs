@@ -87,7 +87,7 @@ internal sealed class BuildSession
     public void PrintLast(string line) => _last.Add(line);
 
     /// <summary>
-    /// Returns whether to write a report for an outcome. False if it only started the embedded AWS for a read-only command.
+    /// Returns whether to write a report for a stage. Returns false if the stage only started the embedded AWS for a read-only command.
     /// </summary>
     private bool IsWorthAReport(StageOutcome outcome) =>
         !_hasView || outcome.Stage != "LocalUp" || outcome.Result == StageResult.Failed;
@@ -129,7 +129,7 @@ internal sealed class BuildSession
         var runsPulumi = Settings.Cloud == CloudKind.Aws && changesStack;
         _ = _interrupted.CancelAsync();
         if (runsPulumi)
-            DataOutput.Errors.Say("Pulumi first finishes the resource changes that are in progress. That can take minutes.");
+            DataOutput.Errors.Say("Before it stops, Pulumi finishes the resource changes that are in progress. That can take minutes.");
 
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);

@@ -40,7 +40,7 @@ public interface IApplications : ISmokeTestCluster
 
     [Parameter(
         "Application, Reader, Shipper, Monitoring: 'create' (default), 'rotate' (adds a new login and keeps the old one), "
-        + "'retire' (removes the old login) or 'remove'")]
+        + "'retire' (removes the old login after a rotation) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 
     Target Application => _ => _

@@ -14,6 +14,6 @@ public interface IDrill : ILocalCloud
     sealed string? DrillSlot => TryGetValue(() => DrillSlot);
 
     Target Drill => _ => _
-        .Description("Breaks a node, instance, zone, disk or link on purpose, and checks that no write is lost")
+        .Description("Breaks a node, instance, zone, disk or network link on purpose, and checks that no write is lost")
         .Executes(() => Session.RunAsync(Session.Commands.Drill));
 }

@@ -16,7 +16,7 @@ public interface IRecover : ILocalCloud
     sealed string? RestoreIndices => TryGetValue(() => RestoreIndices);
 
     [Parameter(
-        "RestoreData: feature states to restore over the cluster's current ones, joined by +, "
+        "RestoreData: feature states to restore, which overwrite the cluster's current ones; join them by +, "
         + "e.g. kibana+security+global-state")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreFeatures => TryGetValue(() => RestoreFeatures);

@@ -16,8 +16,8 @@ internal sealed record AlarmText(string Kind, string Headline, string FiresWhen,
         + "a slot is silent, or there is no master. The target Status says which.";
 
     /// <summary>
-    /// The alarms that fire both when their threshold is crossed and when metrics are missing, so their headline may be untrue. The only
-    /// other alarms that fire on missing metrics are <c>down</c> and <c>kibana</c>, whose headlines are still true in that case.
+    /// The alarms whose headline can be misleading, because they also fire when metrics are missing. The <c>down</c> and <c>kibana</c>
+    /// alarms are not listed: for them, missing metrics mean exactly what the headline says.
     /// </summary>
     private static readonly string[] FiringOnMissingData =
         ["red", "unassigned", "masters", "snapshot-age", "disk", "heap", "rejected", "restarts", "certificate"];

@@ -103,8 +103,8 @@ public sealed class Observability : Part
     }
 
     /// <summary>
-    /// Returns the alarms for overdue snapshots and backups. They do not fire on missing data, so they do not replace the
-    /// <c>snapshot-age</c> alarm, which does.
+    /// Returns the alarms for overdue snapshots and backups. The <c>snapshot-age</c> alarm is still needed, because these alarms do not
+    /// fire when their metric is missing.
     /// </summary>
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {

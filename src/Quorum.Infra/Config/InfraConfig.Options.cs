@@ -84,7 +84,7 @@ public sealed partial record InfraConfig
     [Option("private CIDR block of the VPC, /16 to /20")]
     public string VpcCidr { get; init; } = "10.42.0.0/16";
 
-    [Option("`zone` creates a NAT gateway per zone; `one` creates a single gateway, and no slot can reach the registry if its zone fails")]
+    [Option("`zone` creates a NAT gateway per zone; `one` creates only one, so an outage of its zone cuts all slots off from the registry")]
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 

@@ -10,7 +10,7 @@ internal static partial class InfraConfigValidator
 
     private static IEnumerable<Rule> KibanaAddress(InfraConfig config)
     {
-        const string needsKibana = "no value, unless you also set \"Kibana\": true";
+        const string needsKibana = "this option only together with \"Kibana\": true";
         var host = config.KibanaHost;
         yield return new(host == "" || config.Kibana, "kibanaHost", host, needsKibana);
 
@@ -33,12 +33,12 @@ internal static partial class InfraConfigValidator
         yield return new(
             blocks.Count == 0 || certificate != "",
             "kibanaCidrs", string.Join(',', blocks),
-            "no value, unless you also set kibanaCertificate");
+            "this option only together with kibanaCertificate, which creates Kibana's load balancer");
 
         yield return new(
             config.KibanaTimeout == InfraConfig.AlbIdleSeconds || certificate != "",
             "kibanaTimeout", $"{config.KibanaTimeout}",
-            "no value, unless you also set kibanaCertificate; if you use your own load balancer, set the timeout there");
+            "this option only together with kibanaCertificate; if you use your own load balancer, set the timeout there");
 
         var group = config.KibanaTargetGroup;
         var groups = config.Arn("elasticloadbalancing", "targetgroup/");

@@ -162,7 +162,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !isArn || PartOf(key, ArnRegion) == config.Region,
             "kmsKey", key,
-            $"a key in {config.Region}, where the volumes are");
+            $"a key in {config.Region}, because the KMS key must be in the same region as the cluster's volumes");
     }
 
     private static IEnumerable<Rule> RestoreSources(InfraConfig config)
@@ -189,7 +189,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !Is(config.BackupKey, KeyArn) || PartOf(config.BackupKey, ArnRegion) == bucket.Region,
             "backupKey", config.BackupKey,
-            $"a key in {bucket.Region}, where the bucket is");
+            $"a key in {bucket.Region}, because the KMS key must be in the same region as the backup bucket");
         yield return new(
             config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
             "restoreFrom", string.Join(',', config.RestoreFrom),
@@ -204,7 +204,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             !isArn || PartOf(topic, ArnRegion) == config.Region,
             "alarmTopicArn", topic,
-            $"a topic in {config.Region}, where the alarms are");
+            $"a topic in {config.Region}, because the SNS topic must be in the same region as the cluster's alarms");
     }
 
     private static IEnumerable<Rule> AlarmEmails(InfraConfig config)
@@ -231,7 +231,7 @@ internal static partial class InfraConfigValidator
             Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
             "gitHubRepository", config.GitHubRepository,
             "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
-                + "gh api repos/OWNER/NAME --jq '[.owner.id,.id]' prints the ids");
+                + "to find the two IDs, run gh api repos/OWNER/NAME --jq '[.owner.id,.id]'");
         yield return new(
             Is(config.GitHubEnvironment, GitHubName),
             "gitHubEnvironment", config.GitHubEnvironment,
@@ -312,7 +312,7 @@ internal static partial class InfraConfigValidator
             "different private IPv4 blocks with no host bits set, e.g. [\"10.7.0.0/16\", \"10.8.0.0/16\"]; or nothing");
 
         var principals = string.Join(',', config.EndpointPrincipals);
-        const string needsBalancer = "no value, unless you also set \"loadBalancer\": true in InfraOptions";
+        const string needsBalancer = "this option only if you also set \"loadBalancer\": true in InfraOptions";
         yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
         yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
     }
@@ -346,8 +346,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             ssh is not { PrefixLength: < WidestSsh },
             "bastionSshCidr", config.BastionSshCidr,
-            $"a block of /{WidestSsh} or smaller: SSH is never opened to the world");
-        yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "no value, because bastion is false");
+            $"a block with a prefix from /{WidestSsh} to /32: SSH is never opened to the world");
+        yield return new(config.Bastion, "bastionSshCidr", config.BastionSshCidr, "this option to be unset, because bastion is false");
     }
 
     private static IEnumerable<Rule> ReindexSource(InfraConfig config)

@@ -27,7 +27,7 @@ internal static partial class TagRules
         foreach (var pattern in config.IgnoreTags)
         {
             if (KeysOf(config).FirstOrDefault(key => Covers(pattern, key)) is { } own)
-                yield return new("ignoreTags", pattern, $"expected only keys of tags added outside Quorum, but Quorum sets {own} itself");
+                yield return new("ignoreTags", pattern, $"matches a tag that cannot be ignored, because Quorum sets {own} itself");
         }
     }
 

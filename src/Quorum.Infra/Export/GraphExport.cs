@@ -83,7 +83,7 @@ public static class GraphExport
 
         throw new RunException(
             $"{string.Join(", ", outside)} would be missing from the plan, which covers only resources under the cluster component: "
-                + "add the option Parent = cluster.");
+                + "in infra/, give each listed resource the Pulumi option Parent = cluster.");
     }
 
     /// <summary>

@@ -44,7 +44,7 @@ internal class MockCloud(InfraConfig config) : IMocks
             State(("availabilityZone", zone), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
         "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
             throw new NotSupportedException(
-                $"{args.Token} cannot be resolved in a plan: a plan can look up only the cluster's own VPC and subnets"),
+                $"the Pulumi lookup {args.Token} cannot be resolved in a plan: a plan can look up only the cluster's own VPC and subnets"),
         _ => NotLookedUp(args),
     });
 

@@ -56,8 +56,8 @@ internal static class BlockingMoves
     }
 
     /// <summary>
-    /// Returns the relocations that keep a stopping node too busy to replicate a shard whose only copy it holds. This can affect an index
-    /// created after the roll's last safety check. That index turns red unless a replica starts before the node exits.
+    /// Returns the relocations that delay an urgent replica: a stopping node holds a shard's only copy, and the index turns red unless the
+    /// replica starts before that node exits. This can happen to an index created after the roll's last safety check.
     /// </summary>
     private static IEnumerable<Arrival> BeforeAnExit(RollView view)
     {

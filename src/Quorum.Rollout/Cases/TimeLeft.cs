@@ -22,7 +22,8 @@ internal static class TimeLeft
         {
             { Kind: DecisionKind.OpenSet } when stopsRunningNodes => ForARestart(restart + view.DrainOf(decision.Slots)),
             { Kind: DecisionKind.Prepare or DecisionKind.Stop } when stopsRunningNodes => ForARestart(restart),
-            { Kind: DecisionKind.Wait } => For(view, TimeSpan.Zero, decision.Why is { } why ? $"to wait: {why.Text}" : "to wait"),
+            { Kind: DecisionKind.Wait } =>
+                For(view, TimeSpan.Zero, decision.Why is { } why ? $"to wait any longer ({why.Text})" : "to wait any longer"),
             _ => null,
         };
 

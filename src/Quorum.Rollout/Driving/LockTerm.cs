@@ -33,6 +33,6 @@ internal sealed class LockTerm(DateTimeOffset renewedAt, LockPolicy policy, IClo
         if (age <= policy.Expiry * UsedShare) return;
 
         throw new TransientPortException(
-            $"a call was not sent, because this run last confirmed its lock {age.TotalSeconds:0} s ago and may have lost it");
+            $"Quorum did not send a request, because this run may have lost the cluster's lock (last renewed {age.TotalSeconds:0} s ago)");
     }
 }

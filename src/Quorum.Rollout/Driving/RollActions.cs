@@ -181,7 +181,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         }
         catch (Exception trouble) when (trouble is TransientPortException or RefusedPortException)
         {
-            world.Events.Troubled(world.Clock.Now, $"continuing without a flush: {trouble.Message}");
+            world.Events.Troubled(world.Clock.Now, $"the indices could not be flushed; continuing without a flush: {trouble.Message}");
         }
     }
 
@@ -228,7 +228,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
     {
         var age = world.Clock.Now - cluster.At;
         if (age > policy.MaxReadAge)
-            throw new TransientPortException($"the last poll began {age.TotalSeconds:0} s ago, so it is repeated before a node is stopped");
+            throw new TransientPortException(
+                $"the last poll began {age.TotalSeconds:0} s ago and may be outdated, so the roll polls again before it stops a node");
     }
 
     /// <summary>No rule protects a slot that is stopped as out of the cluster, so its node has the last word on whether it is.</summary>

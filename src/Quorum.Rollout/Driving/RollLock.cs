@@ -86,7 +86,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
         var holder = await FindOtherHolderAsync(now: true);
         if (holder is not null) WhenLost?.Invoke(holder);
 
-        return _term ?? throw new TransientPortException($"a call was not sent, because {holder} has the lock");
+        return _term ?? throw new TransientPortException($"Quorum did not send a request, because {holder} has the lock on the cluster");
     }
 
     /// <summary>Keeps the lock while something else than the roll is at work.</summary>

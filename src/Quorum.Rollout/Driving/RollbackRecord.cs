@@ -4,8 +4,8 @@ namespace Quorum.Rollout.Driving;
 internal static class RollbackRecord
 {
     /// <summary>
-    /// Returns the roll state to save for a rollback. It lists the task definition being restored as the one to roll back to, and marks the
-    /// task definition being replaced as untested. A repeated rollback therefore has the same target, even after an interruption.
+    /// Returns the roll state to save for a rollback from task definition B to A. The state keeps A as the rollback target and marks B as
+    /// untested. A repeated rollback therefore goes to A again instead of back to B, even after an interruption.
     /// </summary>
     public static RollRecord Of(RollRecord record, Goal goal) => record with
     {

@@ -15,8 +15,8 @@ internal sealed class WorkWatch(RollWorld world)
     private static readonly TimeSpan PollEvery = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Identifies the current wait. Progress tracking restarts when the roll waits for a different reason or backup, or performs an action.
-    /// A failed poll does not restart it.
+    /// Identifies the current wait. When this value changes, progress tracking starts again. It changes when the roll performs an action or
+    /// begins to wait for something else, but not when a poll fails.
     /// </summary>
     private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
     private Dictionary<string, WorkDone>? _done;

@@ -36,7 +36,7 @@ internal sealed record ClusterResponses(
             var counts = Counts.Distinct().ToList();
             if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
 
-            return IsTableConfirmed ? null : "the shard table comes from a node that did not reach the master, so it may be outdated";
+            return IsTableConfirmed ? null : "the list of shards may be outdated: it comes from a node that did not reach the master";
         }
     }
 }

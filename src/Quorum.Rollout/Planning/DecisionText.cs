@@ -12,7 +12,7 @@ internal static class DecisionText
         return decision.Kind switch
         {
             DecisionKind.Create => $"create the services of {slots}",
-            DecisionKind.OpenSet => $"next set of slots: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
+            DecisionKind.OpenSet => $"next to restart: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
             DecisionKind.Prepare => $"keep the shard copies on {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
             DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
@@ -26,7 +26,7 @@ internal static class DecisionText
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
             DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, so that missing copies recover first",
             DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the previously restarted slots recover",
-            DecisionKind.PutBack => $"put {slots} back into the load balancer, because the restart must wait",
+            DecisionKind.PutBack => $"put {slots} back into the load balancer, because the planned restart is postponed",
             DecisionKind.ReleaseSet => $"cancel the restart of {slots} for now: {why}",
             DecisionKind.CloseSet => $"{slots} rejoined and recovered",
             DecisionKind.MarkBootstrapped => "record that the cluster has formed, so that an empty node never forms a second cluster",
@@ -48,7 +48,7 @@ internal static class DecisionText
         WaitFor.Formation => $"waiting for {slots} to form the cluster",
         WaitFor.Settling => "waiting for ECS to show the latest change",
         WaitFor.Soak => $"waiting until canary {slots} has run for {Words.Span(policy.CanarySoak)}",
-        WaitFor.Balancer => $"waiting until the load balancer sends {slots} no more connections",
+        WaitFor.Balancer => $"waiting until the load balancer stops sending new connections to {slots}",
         WaitFor.BackInBalancer => "waiting until the load balancer uses every slot again",
         WaitFor.WholeZone => $"waiting briefly, so that more slots can restart together with {slots}: {why}",
         WaitFor.Recovery => $"waiting for recovery: {why}",

@@ -39,8 +39,8 @@ public sealed record RollForecast(
     public override string ToString()
     {
         var parts = new List<string>(3);
-        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, "set")} with data × {Words.Span(PerDataSet)}");
-        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, "set")} without data × {Words.Span(PerOtherSet)}");
+        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, "restart")} of data nodes × {Words.Span(PerDataSet)}");
+        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, "restart")} of nodes without data × {Words.Span(PerOtherSet)}");
         var source = Source switch
         {
             ForecastSource.ThisRoll => "measured in this roll",

@@ -61,7 +61,7 @@ internal static class Refusals
             rule,
             $"without {view.Goal.Names(view.LosingVote)}, only {Count(masters, "master")} would be left, "
                 + "but a cluster needs three to survive a failure",
-            $"declare a master in each of three zones; {OrSkip(rule)}");
+            $"configure a master-eligible slot in each of three zones; {OrSkip(rule)}");
     }
 
     /// <summary>

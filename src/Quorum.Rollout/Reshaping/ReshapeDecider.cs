@@ -72,7 +72,7 @@ internal static class ReshapeDecider
 
         return decision.Kind switch
         {
-            ReshapeKind.Wait => TimeLeft.For(view.Slots, TimeSpan.Zero, $"to wait: {decision.Explain(view.Shape)}"),
+            ReshapeKind.Wait => TimeLeft.For(view.Slots, TimeSpan.Zero, $"to wait any longer ({decision.Explain(view.Shape)})"),
             ReshapeKind.LeaveVoting or ReshapeKind.Stop or ReshapeKind.ChangeRoles =>
                 TimeLeft.For(view.Slots, view.Policy.RestartTime, $"to {decision.Explain(view.Shape)}"),
             _ => null,

@@ -38,7 +38,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
             throw new RollCancelledException(
-                _lastReported is null ? "cancelled before anything was done" : $"cancelled at: {_lastReported}");
+                _lastReported is null ? "cancelled before anything was done" : $"cancelled at this step: {_lastReported}");
         }
         finally
         {
@@ -145,7 +145,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
         if (isAllDone) return End(roll.End);
 
-        // Continue even if the needed slots failed to start, because the next decision reports what the cluster lacks.
+        // Continue even if an attempt to start stopped slots failed. The next decision then reports what the cluster lacks without them.
         var continues = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
         return continues ? null : End(roll.End);
     }

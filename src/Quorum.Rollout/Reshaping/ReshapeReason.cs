@@ -9,12 +9,12 @@ internal static class ReshapeReason
     public const string DrainingName = "draining";
     public const string StalledName = "drain-stalled";
     public const string SeeVoters =
-        "see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
+        "to find out which nodes vote, see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
     public static readonly Finding Settling = new("settling", "ECS may not show the last change yet", "run again");
 
     public static readonly Finding Balancer =
-        new("balancer", "the load balancer may still send connections to leaving slots", "run again");
+        new("balancer", "the load balancer may still send connections to the slots that are being removed", "run again");
 
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {

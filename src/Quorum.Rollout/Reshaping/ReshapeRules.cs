@@ -53,7 +53,7 @@ internal static class ReshapeRules
         if (down.IsEmpty) return null;
 
         return new(
-            $"these declared slots are not in the cluster: {view.Goal.Names(down)}",
+            $"these slots are in your configuration, but their nodes are not in the cluster: {view.Goal.Names(down)}",
             $"check each slot's task and last exit code with {Advice.Status}; then run again");
     }
 
@@ -97,7 +97,7 @@ internal static class ReshapeRules
         var slot = (slots & view.Present.Serving(SlotRoles.AnyData)).Where(view.WithLeftFiles.ContainsKey).First;
         if (slot < 0) return null;
 
-        var files = $"its files may still be on {view.Slots.NameOf(slot)}, which cannot give up its data role until they are deleted";
+        var files = $"its files may still be on {view.Slots.NameOf(slot)}. That slot can give up its data role only when they are gone";
         return new($"shard {view.WithLeftFiles[slot]} is moving, so {files}", WatchRecoveries)
         {
             IsPassing = true,

@@ -91,8 +91,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
             {
                 yield return new(
                     "copy-loses-zone",
-                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, where zone awareness allows only {places} of the copies",
-                    $"declare a slot of the tier in each zone{orFewer}");
+                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, so zone awareness would allocate only {places} of the copies",
+                    $"give the tier a slot in each zone{orFewer}");
             }
         }
     }
@@ -114,7 +114,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
                select new Finding(
                    same.Key.Name,
                    $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
-                   "declare more slots that can hold these shards, or first change that setting: "
+                   "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
                        + $"PUT /{same.First().Index}/_settings");
     }
 
@@ -131,7 +131,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
             $"{_when}tier {pool.Name} has {copies} shard copies, "
                 + $"but cluster.routing.allocation.total_shards_per_node={most} allows only "
                 + $"{most * nodes} on {Count(nodes, "node")}",
-            "declare more slots for the tier, or first raise that setting");
+            "declare more slots for the tier, or first raise total_shards_per_node");
     }
 
     private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool admitted)
