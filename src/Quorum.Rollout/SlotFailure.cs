@@ -59,7 +59,7 @@ internal static partial class SlotFailure
     {
         null => "its container never ran",
         0 or 143 => $"it exited by itself (exit code {code})",
-        1 => "Elasticsearch refused to start (exit code 1) because of a setting, its data or another node's lock",
+        1 => "Elasticsearch refused to start (exit code 1) because of a setting, its data, or another node's lock on the data directory",
         78 => "a bootstrap check failed (exit code 78): check vm.max_map_count, ulimits and memory lock",
         StopView.Killed => "it was killed (exit code 137): out of memory, or the stop timeout was too short",
         _ => $"exit code {code}",
@@ -71,7 +71,8 @@ internal static partial class SlotFailure
         if (view.Observation.Instances is not { } seen || slot >= seen.Slots.Length || seen.Slots[slot].IsEmpty)
             return "no instance is starting or running";
         if (seen.OnlyOf(slot) is not { } only)
-            return $"several instances run ({string.Join(", ", seen.Slots[slot].Select(each => each.Id))}), but only one gets the volume";
+            return $"the slot has several instances ({string.Join(", ", seen.Slots[slot].Select(each => each.Id))}), "
+                + "but only one can attach its volume";
         var ready = view.Ecs.Slots[slot].ReadyInstance;
         return ready is null || ready == only.Id
             ? $"{only.Id} is running, but is not registered with ECS as ACTIVE with a connected agent"

@@ -43,7 +43,7 @@ public static class AllRules
     /// <summary>Whether the cluster has recovered.</summary>
     internal static readonly RollRule Green = new(
         "green",
-        "the cluster is not green; during an upgrade, yellow is accepted if only older nodes are left for each unassigned replica",
+        "the cluster is not green; during an upgrade, yellow is accepted if the unassigned replicas only wait for an upgraded node",
         Recovery,
         ClusterRules.Green)
     {
@@ -60,7 +60,11 @@ public static class AllRules
         PlannedRoles,
         KeepsShards,
         UpgradePath,
-        new("ha-cluster", "the cluster has fewer than three master-eligible slots, or one zone", NoWait, TopologyRules.HighlyAvailable),
+        new(
+            "ha-cluster",
+            "the cluster has fewer than three master-eligible slots, or has only one zone",
+            NoWait,
+            TopologyRules.HighlyAvailable),
         new(
             "no-leftovers",
             "someone else has switched allocation off, is draining a slot, or has left a voting exclusion or shutdown record",
@@ -72,13 +76,13 @@ public static class AllRules
             NoWait,
             (view, _) => view.CannotReturn),
         GracefulStop,
-        new("capacity", "a slot of the set has no ACTIVE instance with a connected agent", ShortWait, NodeRules.Capacity),
+        new("capacity", "a slot that would restart has no ACTIVE ECS instance with a connected agent", ShortWait, NodeRules.Capacity),
         Green,
         new("pending-tasks", "the master has too many pending tasks", ShortWait, ClusterRules.PendingTasks),
         new("one-zone", "slots in more than one zone would be down at the same time", Recovery, TopologyRules.OneZone),
         new(
             "voters-under-half",
-            "the set has a master-eligible slot, and the voting configuration is incomplete or at least half of it would be down",
+            "a master-eligible slot would restart, and the voting configuration is incomplete or at least half of its nodes would be down",
             ShortWait,
             TopologyRules.VotersUnderHalf),
         new(
@@ -88,10 +92,10 @@ public static class AllRules
             CopyRules.ZeroReplicas),
         new(
             "copy-outside-set",
-            "a shard has no started in-sync copy outside the set, **also when green**",
+            "all started in-sync copies of a shard are on slots that would restart together, **even if the cluster is green**",
             ShortWait,
             CopyRules.CopyOutsideSet),
-        new("tier-keeps-a-member", "a tier has several nodes, and all of them are in the set", ShortWait, TopologyRules.TierKeepsMember),
+        new("tier-keeps-a-member", "a tier has several nodes, and all would restart together", ShortWait, TopologyRules.TierKeepsMember),
         new(
             "wait-for-active-shards",
             "an index would have fewer active shard copies than its writes require",
@@ -100,13 +104,13 @@ public static class AllRules
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
         new(
             WorkRules.SnapshotName,
-            "a running snapshot has not yet saved a primary in the set (not checked by `Rollback`)",
+            "a running snapshot has not yet saved a primary on a slot that would restart (not checked by `Rollback`)",
             BackgroundWork,
             WorkRules.NoSnapshot)
         {
             AwaitsWork = true,
         },
-        new("no-ilm-shrink", "ILM is shrinking an index that has a copy in the set", BackgroundWork, WorkRules.NoShrink)
+        new("no-ilm-shrink", "ILM is shrinking an index that has a copy on a slot that would restart", BackgroundWork, WorkRules.NoShrink)
         {
             AwaitsWork = true,
         },

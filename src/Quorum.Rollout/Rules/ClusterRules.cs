@@ -81,7 +81,7 @@ internal static class ClusterRules
         if (!cluster.VotingExclusions.IsEmpty)
         {
             return new(
-                $"{cluster.VotingExclusions[0]} is excluded from voting",
+                $"{cluster.VotingExclusions[0]} is excluded from voting in master elections",
                 "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false");
         }
         foreach (var record in cluster.ShutdownRecords)

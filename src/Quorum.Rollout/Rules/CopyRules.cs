@@ -61,9 +61,9 @@ internal static class CopyRules
 
     private static Obstacle BeingBuilt(RollView view, ShardView shard)
     {
-        var text = $"Elasticsearch is still building {shard.Index}, "
-            + $"whose only copy of shard {shard.Number} is on {view.Goal.Names(shard.Placed)}";
-        var fix = $$"""give it a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}""";
+        var text = $"Elasticsearch is still building {shard.Index} for ILM, "
+            + $"and the only copy of its shard {shard.Number} is on {view.Goal.Names(shard.Placed)}, which must restart";
+        var fix = $$"""give the index a replica: PUT /{{shard.Index}}/_settings {"index.number_of_replicas":1}""";
 
         // Advice is otherwise shown only after the wait, and a rollback is urgent.
         var isRollback = view.Policy.TakesBack || view.Record.Direction == RollDirection.Back;

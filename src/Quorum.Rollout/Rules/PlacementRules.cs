@@ -150,8 +150,8 @@ internal static class PlacementRules
     }
 
     /// <summary>
-    /// Returns the slot's current and planned roles combined. A slot that is changing tier then counts for both tiers, and does not block
-    /// the roll.
+    /// Returns the slot's current and planned roles combined. A slot that is changing tier then counts as a member of both tiers, so this
+    /// rule does not block its restart for being in the wrong tier.
     /// </summary>
     private static SlotRoles RolesOf(RollView view, int slot) =>
         (view.Goal.Slots[slot].Roles | (view.Cluster.Nodes[slot]?.Roles ?? SlotRoles.None)).Duties();

@@ -44,7 +44,9 @@ internal static class ShardRules
             ? []
             : view.Cluster.Shards.Where(shard => shard.Failure is not null);
 
-    /// <summary>Returns the allocation filters of the slot's shards that the slot matches, with one example shard for each.</summary>
+    /// <summary>
+    /// Returns the allocation filters that currently allow shards on this slot, each with one of those shards as an example.
+    /// </summary>
     public static IEnumerable<(AllocationFilter Filter, ShardView Shard)> Admitting(ClusterSnapshot cluster, int slot)
     {
         if (cluster.Nodes[slot] is not { } node) return [];
@@ -89,7 +91,7 @@ internal static class ShardRules
         if (Barring(view, slot) is { } barring)
         {
             return new(
-                $"{what} {barring.Shard.Index} any more: the node does not match {barring.Filter}",
+                $"{what} {barring.Shard.Index} any more: the node does not match {barring.Filter}, an allocation filter of that index",
                 ChangeAttributeOrFilter(barring.Shard) + orRollBack);
         }
 
@@ -125,6 +127,6 @@ internal static class ShardRules
     }
 
     private static string ChangeAttributeOrFilter(ShardView shard) =>
-        $"keep the attribute as it was, or first change the filter (PUT /{shard.Index}/_settings) "
+        $"keep the attribute as it was, or first change the index's allocation filter (PUT /{shard.Index}/_settings) "
             + $"so that it allows both the old and the new value; then run {Advice.Deploy}; {OrSkip(Name)}";
 }

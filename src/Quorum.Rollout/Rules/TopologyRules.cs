@@ -59,7 +59,7 @@ internal static class TopologyRules
     {
         var (masters, zones) = (view.Goal.Masters.Count, view.Goal.Zones.Length);
         return masters >= LeastMasters && zones >= LeastZones ? null : new(
-            $"{Count(masters, "master-eligible slot")} in {Count(zones, "zone")} cannot be rolled without an outage",
+            $"a cluster with only {Count(masters, "master-eligible slot")} in {Count(zones, "zone")} cannot be rolled without an outage",
             "deploy three zones (ZoneCount = 3), or accept the outage: --skip-rules ha-cluster+voters-under-half");
     }
 

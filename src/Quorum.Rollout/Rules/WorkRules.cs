@@ -30,8 +30,8 @@ internal static class WorkRules
     }
 
     /// <summary>
-    /// Tracks which backup snapshot the roll is waiting for. With two repositories, there may never be a moment without a running snapshot.
-    /// Before each stop, the roll therefore waits for only one backup, and may interrupt the next backup.
+    /// Tracks which backup snapshot the roll is waiting for. Regular snapshots and backups can overlap so that one is always running. To
+    /// avoid waiting forever, the roll waits for only one backup before each stop, and may interrupt the next backup.
     /// </summary>
     public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
     {

@@ -69,7 +69,8 @@ public sealed class KnownVersions
     public IEnumerable<string> Doubts(string running, DateTimeOffset now)
     {
         if (now.UtcDateTime - DateTime.Parse(AsOf, CultureInfo.InvariantCulture) > Life)
-            yield return $"the list of known versions dates from {AsOf}: upgrade Quorum, or check Elasticsearch's release notes";
+            yield return $"the list of known versions dates from {AsOf} and may lack recent Elasticsearch bugs: "
+                + "upgrade Quorum, or check Elasticsearch's release notes";
         if (!Lists(ElasticsearchVersion.Parse(running)))
             yield return $"the cluster runs Elasticsearch {running}, which is not in the list of known versions: read its release notes";
     }
@@ -181,7 +182,7 @@ public sealed class KnownVersions
         if (to.Major > from.Major + 1)
         {
             var step = $"upgrade to the last minor version of {from.Major + 1}.x first";
-            problems.Add(new(SkippedMajor, "a major version is skipped", step, reference, true));
+            problems.Add(new(SkippedMajor, "an upgrade cannot skip a major version", step, reference, true));
         }
         if (to > from && string.CompareOrdinal(DayOf(to), DayOf(from)) < 0)
         {

@@ -12,7 +12,10 @@ internal sealed class Growth
     /// <summary>How many hours of disk usage to read. This is enough to see a weekly pattern twice.</summary>
     public const int HistoryHours = 2 * Week + Day;
 
-    /// <summary>The outlier threshold, in median absolute deviations. A change in disk usage beyond it counts as a one-off jump.</summary>
+    /// <summary>
+    /// A change in disk usage counts as a one-off jump if it differs from the typical change by more than this many median absolute
+    /// deviations.
+    /// </summary>
     private const int UsualDistances = 5;
 
     /// <summary>If disk usage jumps more often than this in a week, the jumps count as normal growth.</summary>

@@ -56,7 +56,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         {
             var share = Percent(Tier.LimitWithoutAZone!.Value);
             var when = When(daysWithoutAZone);
-            lines.Add($"{Tier.Name}: too full (over {share:0} %) to rebuild the shards of a lost zone{when}");
+            lines.Add($"{Tier.Name}:{when} the disks are too full (over {share:0} %) to rebuild the shards if a zone fails");
         }
 
         var isUrgent = Within(UrgentDays, Tier.Limit);
@@ -123,7 +123,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         if (days is null or > Year) return " in more than a year";
         if (days == 0) return "";
 
-        var caveat = Growth!.MayShrinkAgain ? ", unless data is deleted again" : "";
+        var caveat = Growth!.MayShrinkAgain ? " (unless data is deleted again)" : "";
         return $" in {Words.Count(days.Value, "day")}{caveat}";
     }
 

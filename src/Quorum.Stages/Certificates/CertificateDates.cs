@@ -98,7 +98,7 @@ internal sealed record CertificateDates(
     {
         if (IsCaDue)
             yield return $"extend the CA, which expires on {ExpiringItem.Day(Ca.Ends)}; "
-                + "no node restarts for this; Kibana restarts if the cluster has it";
+                + "no node restarts for this, but Kibana restarts if it is deployed";
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which expire on {ExpiringItem.Day(NodesEnd)}; the CA stays the same";

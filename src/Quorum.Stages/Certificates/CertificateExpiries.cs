@@ -50,7 +50,8 @@ internal static class CertificateExpiries
         var extended = lives.Ca.Ends - CertificateAuthority.CaValidity;
         var what = $"the CA certificate that applications loaded before {ExpiringItem.Day(extended)}";
         Remedy remedy =
-            $"restart the applications, so that they read ca-certificate again, then run {Advice.Deploy.With("--clients-restarted")}";
+            $"restart the applications, so that they reload the CA from the SSM parameter ca-certificate, "
+            + $"then run {Advice.Deploy.With("--clients-restarted")}";
         return new("ca-copies", what, expires, remedy) { DueFrom = ExpiringItem.LastPart(CertificateDates.Parts, extended, expires) };
     }
 }

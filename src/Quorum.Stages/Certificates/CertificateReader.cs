@@ -25,8 +25,8 @@ internal sealed class CertificateReader(
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
 
-        // Choose the CA that signs the certificates. During a rotation, the list has the old CA first and the new CA last, even before a
-        // step is recorded. The old CA signs until the rotation's second roll.
+        // Choose the CA that signs the certificates. During a rotation, the list has the old CA first and the new CA last. The old CA signs
+        // until the rotation's second roll, so choose the first CA also if no rotation step is recorded yet.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
         var signed = state.Signed ?? Signing.FromCa(ca);
         var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.FromCa(cas[0]) : null;

@@ -35,17 +35,17 @@ public sealed class CertificateRotation(
         if (state.Step is null) state = await TrustBothAsync(state, cancellation);
         if (state.Step == RotationStep.Trust)
         {
-            state = await RollAsync("roll 1: every slot trusts the old and the new CA", cancellation);
+            state = await RollAsync("roll 1 of 3: making every slot trust both the old and the new CA", cancellation);
             if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
             state = await IssueAsync(state, cancellation);
         }
         if (state.Step == RotationStep.Certificates)
         {
-            state = await RollAsync("roll 2: every slot presents its new certificate", cancellation);
+            state = await RollAsync("roll 2 of 3: giving every slot its new certificate", cancellation);
             await rescue.RetireAsync(state, cancellation);
             state = await DropOldAsync(state, cancellation);
         }
-        state = await RollAsync("roll 3: no slot trusts the old CA", cancellation);
+        state = await RollAsync("roll 3 of 3: removing the old CA from every slot", cancellation);
         await SaveAsync(state with { Step = null }, cancellation);
         return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
     }

@@ -198,7 +198,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return CertificateAuthority.Read(
             pem
                 ?? throw new StageException(
-                    $"The CA's key is gone ({names.CurrentCa}), so no certificate can be issued for a new slot.",
+                    $"The CA's key is gone from SSM ({names.CurrentCa}), so no certificate can be issued for a new slot.",
                     $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add the new slots again"));
     }
 

@@ -107,7 +107,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         // Leave room in the parameter for the additional cluster CA that a later rotation adds.
         if (wanted.ToText().Length + wanted.Cluster.Length > MaxParameter)
             throw new StageException(
-                $"The SSM parameter {names.TrustedCas} has no room for another CA.",
+                $"The HTTPS certificate's CA cannot be added, because the SSM parameter {names.TrustedCas} has no room for another CA.",
                 $"remove the CAs that are no longer in use by running {Advice.RotateSecrets}");
 
         return await store.WriteAsync(names.TrustedCas, wanted.ToText(), overwrite: true, cancellation);

@@ -114,7 +114,7 @@ internal sealed record RenewCertificatesCommand : Command
 
     private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
     {
-        outcome = outcome.Warn("restart the applications, so that they read ca-certificate again");
+        outcome = outcome.Warn("restart the applications, so that they reload the CA from the SSM parameter ca-certificate");
         return cluster.Kibana is null ? outcome : outcome.Advising($"to restart Kibana with the new CA, run {Advice.Deploy}");
     }
 

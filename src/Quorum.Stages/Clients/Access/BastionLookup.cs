@@ -51,7 +51,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         ? bastion.InstanceId
         : throw new HttpRequestException(
             HttpRequestError.ConnectionError,
-            "request not sent: the bastion is down, and a slot cannot relay the request, because it cannot reach its own load balancer");
+            "request not sent: the bastion is down, so a slot relays requests instead, and a slot cannot reach its own load balancer");
 
     private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {

@@ -113,7 +113,7 @@ internal sealed record BastionResponse(
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
-            "reason":"SSM RunCommand would keep the new API key in its history; to use a tunnel instead, install session-manager-plugin"}}
+            "reason":"refused: SSM RunCommand would keep the new API key in its history; install session-manager-plugin to use a tunnel"}}
             """u8.ToArray(),
     };
 

@@ -70,7 +70,7 @@ internal sealed class EmbeddedNetwork(QuorumSettings settings)
         var body = await response.Content.ReadFromJsonAsync<JsonObject>(cancellation);
         if (!response.IsSuccessStatusCode)
             throw new StageException(
-                $"The embedded AWS cannot open a port for {address}: {body?["message"]}",
+                $"The embedded AWS cannot open a port on this machine that forwards to {address}: {body?["message"]}",
                 $"{Advice.To("LocalDown")}, then {Advice.To("LocalUp")}");
 
         return new Uri($"{address.Scheme}://{body?["address"]}");

@@ -112,7 +112,9 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
         try
         {
             var version = await VersionAsync(cancellation);
-            return version is null || version >= Supported ? needs : $"{needs}; the plugin is {version}, AWS supports {Supported} or newer";
+            return version is null || version >= Supported
+                ? needs
+                : $"{needs}; also, the plugin is {version}, but AWS supports only {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {

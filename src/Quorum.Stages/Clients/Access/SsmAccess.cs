@@ -151,7 +151,8 @@ public sealed class SsmAccess : HttpMessageHandler
             0 => CurlOutput.Parse(output.Output, call.Id),
             NothingSent or NoSuchProgram => throw new HttpRequestException(
                 HttpRequestError.ConnectionError,
-                $"the bastion sent no request: {output.Error.Trim()}; its role cannot read an SSM parameter, or it lacks a required tool"),
+                $"the bastion sent no request: {output.Error.Trim()}; "
+                    + "either its role cannot read an SSM parameter, or the bastion lacks a required tool"),
             _ => throw new HttpRequestException(HttpRequestError.ResponseEnded, $"the bastion's script failed: {output.Error.Trim()}"),
         };
     }

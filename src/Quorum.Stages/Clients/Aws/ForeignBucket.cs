@@ -49,7 +49,9 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
         return found;
     }
 
-    /// <summary>Lists only the first page of 1,000 names. That is enough, because no cluster is recreated that often.</summary>
+    /// <summary>
+    /// Lists only the first 1,000 names. The bucket gains a repository each time the cluster is recreated, so one page is enough.
+    /// </summary>
     private Task<ListObjectsV2Response> ListAsync(string prefix, CancellationToken cancellation)
     {
         var request = new ListObjectsV2Request { BucketName = name, Prefix = prefix, Delimiter = "/" };

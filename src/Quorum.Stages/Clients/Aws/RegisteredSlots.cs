@@ -5,9 +5,9 @@ using Quorum.Rollout;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Tracks which slots have a DNS record in the private zone. A name must not be queried too early, because the VPC resolver caches negative
-/// responses. A slot that has ever registered with ECS has a record: the slot writes it before starting the ECS agent, and it outlives the
-/// instance.
+/// Tracks which slots have a DNS record in the private zone. A name must not be queried before its record exists, because the VPC resolver
+/// caches negative responses. A slot writes its record before starting the ECS agent, and the record outlives the instance. Any slot that
+/// has ever registered with ECS therefore has a record.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {

@@ -14,8 +14,8 @@ internal sealed class RunCommandState
     public const string Header = "Quorum-By-Command";
 
     /// <summary>
-    /// Marks a request that Quorum itself sends, as opposed to a user's request. The difference matters because a response can contain
-    /// document data that no user has asked to see.
+    /// Marks a request that Quorum itself sends, as opposed to a user's request. SSM keeps responses in its command history, so a response
+    /// to Quorum's own request could expose document data that no user has asked to see.
     /// </summary>
     public static readonly HttpRequestOptionsKey<ElasticsearchCall> Call = new("quorum.call");
 

@@ -47,7 +47,7 @@ public sealed record UpgradeObstacles(
     private static UpgradeObstacle? AgainstOld(IndexSettings index, int major)
     {
         const string reindex = "reindex or delete each index", assistant = "you can also use Kibana's Upgrade Assistant";
-        const string block = "make it read-only: PUT /<index>/_block/write (on 8.18 or later)";
+        const string block = "make the index read-only: PUT /<index>/_block/write (on 8.18 or later)";
         var (name, made) = (index.Name, MajorOf(index));
         var what = $"index {name} was created by Elasticsearch {made}.x, and {major}.x nodes cannot start with {made}.x indices";
         if (major < ReadsOlderIndices || made < major - 2) return new(what, $"{reindex}; {assistant}");
@@ -60,7 +60,7 @@ public sealed record UpgradeObstacles(
         {
             return new(
                 $"{what} that follow another cluster",
-                $"follow a reindexed leader instead, or stop the replication permanently: POST /{name}/_ccr/pause_follow, "
+                $"reindex the leader index and follow the new index, or stop the replication permanently: POST /{name}/_ccr/pause_follow, "
                     + $"POST /{name}/_close, POST /{name}/_ccr/unfollow, POST /{name}/_open, then {block}");
         }
         var isBlocked = index.IsOn("index.blocks.write") || index.IsOn("index.blocks.read_only");

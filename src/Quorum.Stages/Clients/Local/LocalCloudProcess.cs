@@ -94,7 +94,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (!File.Exists(programFile))
             throw new StageException(
                 $"The embedded AWS is not built: {Path.GetRelativePath(settings.Root, programFile)} is missing.",
-                $"build all projects: {Advice.To("--help")}");
+                $"compile all projects by running any command, such as {Advice.To("--help")}");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);

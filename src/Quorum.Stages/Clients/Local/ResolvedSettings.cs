@@ -19,7 +19,7 @@ internal static class ResolvedSettings
                 $"The local cluster is in {region}, but DeployRegion is now {given.Region}. A cluster cannot change its region.",
                 $"to keep the cluster, set DeployRegion to {region} in {ParameterFile.For(given.Profile)}, "
                     + $"or add the option: {Advice.Again.With("--deploy-region", region)}\n"
-                    + $"or delete it with all its data: {Advice.Forget}, then {Advice.Deploy}");
+                    + $"or delete the cluster with all its data: {Advice.Forget}, then {Advice.Deploy}");
         }
 
         var baseImage = string.IsNullOrEmpty(health.BaseImage) ? given.BaseImage : health.BaseImage;

@@ -84,12 +84,12 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
         {
             throw new StageException(
                 $"The log group {group} could not be read: {refused.Message}",
-                $"check that you have the permission logs:FilterLogEvents; if the group does not exist: {Advice.ProvisionInfra}",
+                $"check that you have the permission logs:FilterLogEvents; if the group does not exist, create it: {Advice.ProvisionInfra}",
                 refused);
         }
         throw new StageException(
             $"Quorum could not reach the newest lines of the log group {group}, because the last {Words.Span(window)} of logs "
-                + $"filled over {MostSearchedPages} pages.",
+                + $"filled over {MostSearchedPages} pages, and CloudWatch returns the oldest lines first.",
             slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
     }
 }

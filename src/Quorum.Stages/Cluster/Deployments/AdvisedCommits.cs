@@ -21,8 +21,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
         var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
-        // A deployment also counts as edited if it only used command-line options. The advice repeats those options, so the checkout that
-        // started the deployment can finish it even if it has no uncommitted files.
+        // A deployment with command-line options is recorded like one with uncommitted edits. The advice repeats those options, so the
+        // checkout that started the deployment can finish it even if that checkout has no uncommitted files.
         var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
         return new(commit, commit) { Here = Here };
     }

@@ -45,8 +45,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (unfinished is not null) facts[0] += ", only partly deployed";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
-        // While a rollback is in effect, advise the commit that cluster/ was deployed from. Deploying that commit cannot undo the rollback,
-        // because Deploy then leaves the nodes unchanged.
+        // While a rollback is in effect, recommend the commit that the cluster/ folder was deployed from. Even if that commit contains the
+        // rolled-back change, Deploy skips the nodes, so the rollback is not undone.
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);

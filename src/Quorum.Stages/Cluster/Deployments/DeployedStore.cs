@@ -170,8 +170,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
-        // An older Quorum release ran the last deployment. Such a release deploys everything at once, so its commit applies to the stack,
-        // the nodes and cluster/. Keep the newer release's number, so that the next update can tell which release's changes were reverted.
+        // An older Quorum release ran the last deployment. It deployed everything at once, so its commit applies to the stack, the nodes
+        // and cluster/. The record still has the number of the newer release that deployed before it. Keep that number, so that the next
+        // update knows which release's changes the older release reverted.
         DeployedPart? FromOlderRelease(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed
         {

@@ -37,7 +37,7 @@ internal sealed record RollbackPoint(string Roll, IReadOnlyDictionary<string, st
     /// <summary>The versions of the secure settings that the deployment introduced, even if no slot still uses them.</summary>
     public IReadOnlyDictionary<string, long> Secrets { get; init; } = new Dictionary<string, long>();
 
-    /// <summary>The deployment, or its rollback, has reached every slot.</summary>
+    /// <summary>True once the deployment, or its rollback, has updated every slot.</summary>
     public bool IsFinished { get; init; }
 }
 

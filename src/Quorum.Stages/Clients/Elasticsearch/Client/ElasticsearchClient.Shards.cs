@@ -143,7 +143,7 @@ public sealed partial class ElasticsearchClient
         // Elasticsearch's error reason is omitted because it may quote the document.
         var status = (HttpStatusCode)(int)refused["status"]!;
         var type = $"{refused["error"]?["type"]}";
-        throw new ElasticsearchException(call.Name, Nodes[0], status, type, "a document was refused");
+        throw new ElasticsearchException(call.Name, Nodes[0], status, type, "Elasticsearch refused a document that Quorum was copying");
     }
 
     private static byte[] BulkCopyBody(IEnumerable<FoundDocument> documents)
