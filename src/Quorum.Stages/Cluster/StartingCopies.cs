@@ -5,8 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster;
 
 /// <summary>
-/// Waits for shard copies that are starting. A new index briefly has no started copy, so a guard that checked only once would refuse to run
-/// right after a rollover.
+/// Waits for shard copies that are starting. Right after a rollover, the new index briefly has no started copy. Without this wait, a safety
+/// check at that moment would refuse the command.
 /// </summary>
 internal static class StartingCopies
 {

@@ -6,8 +6,9 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Applies the changes from <c>cluster/</c> in this order: definitions, users, removals. It first marks each definition as managed by
-/// Quorum, with a record called a receipt. Otherwise, what a killed run created would later appear to be created by hand.
+/// Applies the changes from <c>cluster/</c> in this order: definitions, users, removals. Before creating a definition, it records that
+/// Quorum manages the definition. Otherwise, if the run were killed, the next run would assume that somebody created the definition by
+/// hand.
 /// </summary>
 internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
 {

@@ -58,7 +58,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// Returns the changes that must wait until after the roll: those that the running nodes refuse, and all that depend on them. Removals
     /// also wait, because a definition that is not updated yet may still use what would be removed. Disabling a login never waits.
     /// </summary>
-    /// <param name="refusals">Messages that contain the word "refuses", followed by the definition's name.</param>
+    /// <param name="refusals">The nodes' errors. A change counts as refused if an error contains "refuses" followed by its definition's
+    /// name.</param>
     public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
     {
         var acting = Changes.Where(change => change.Acts).ToList();
@@ -146,7 +147,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
-            return To(Verb.Skip, $"{old} has the same priority; delete {old} by hand");
+            return To(Verb.Skip, $"it conflicts with the leftover {old}, which has the same priority; delete {old} by hand");
 
         if (stored is null) return To(Verb.Create);
         if (stored.IsDisabled)
@@ -197,7 +198,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
         if (stored is null) return To(Verb.Release, "it no longer exists in the cluster");
-        if (!receipt.Made) return To(Verb.Release, "it was made by hand, and stays in the cluster, but Quorum stops managing it");
+        if (!receipt.Made)
+            return To(Verb.Release, "it was made by hand, and stays in the cluster; no file declares it now, so Quorum stops managing it");
         if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
         if (!id.Kind.IsOneFile && profiles?.In(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
 
@@ -220,7 +222,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     private static string NamedAfter(string profile) =>
-        $"an earlier Quorum release included the file's profile suffix .{profile} in the name, but this release does not; "
+        $"an earlier Quorum release wrongly included the file's profile suffix .{profile} in this definition's name; "
         + "this old definition stays in effect until you delete it by hand";
 
     private static string KeyNote(Definition user, string fate) =>

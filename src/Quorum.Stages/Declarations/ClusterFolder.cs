@@ -38,7 +38,7 @@ internal static class ClusterFolder
             {
                 if (found.TryAdd(definition.Id, definition)) continue;
 
-                findings.Refuse(path, null, $"{definition.Id} is also in {found[definition.Id].Place}", "keep one of the two");
+                findings.Refuse(path, null, $"{definition.Id} is also declared in {found[definition.Id].Place}", "keep one of the two");
             }
 
             if (index >= MaxDefinitions || found.Count > MaxDefinitions)

@@ -9,7 +9,7 @@ internal static class Drift
     /// <returns>The reason why Deploy must repair the user, or null if no repair is needed.</returns>
     public static string? RepairReason(Definition stored, ClusterContent content)
     {
-        if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand";
+        if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand in Elasticsearch";
 
         return content.BrokenLogins.GetValueOrDefault(stored.Id);
     }

@@ -34,8 +34,8 @@ internal sealed class Objections
     public List<string> Warnings { get; } = [];
 
     /// <summary>
-    /// The list that collects problems which depend on the cluster's state: the errors if the cluster was queried, and otherwise the
-    /// warnings.
+    /// The list for problems that depend on the cluster's state. Such a problem is an error if the cluster was queried, and only a warning
+    /// if it was not.
     /// </summary>
     private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
 

@@ -19,7 +19,7 @@ internal static class PastedBody
         if (entries is not [JsonObject entry])
         {
             var format = kind == Kind.Role ? "a roles.yml or a GET response" : "a GET response";
-            file.Refuse(root, $"this is {format} with {entries.Count} definitions", FolderListing.OneFileForEach(kind));
+            file.Refuse(root, $"this file is {format} with {entries.Count} definitions instead of one", FolderListing.OneFileForEach(kind));
             return null;
         }
 
@@ -53,7 +53,7 @@ internal static class PastedBody
 
         file.Refuse(
             body,
-            "this is a legacy template, for PUT _template",
+            "this is a legacy template, for PUT _template, which Quorum does not support",
             "rename order to priority, and move settings, mappings and aliases below \"template\"; "
             + "note that index templates, unlike legacy templates, are not merged when several match an index");
         return true;

@@ -21,7 +21,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
 
     private static readonly (string Patterns, Problem Problem)[] Refused =
     [
-        ("transient.*", new("would be lost in a restart", "move it to persistent")),
+        ("transient.*", new("would be lost in a restart of the cluster", "move it to persistent")),
         ($"{Allocation}.enable {Allocation}.exclude.* {Allocation}.include.* {Allocation}.require.* "
             + $"{Allocation}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
             + $"{Receipt.Prefix}*",

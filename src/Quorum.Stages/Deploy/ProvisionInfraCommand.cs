@@ -48,7 +48,7 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 
         var leaving = result.Outputs.Slots.Count(slot => slot.Leaving);
         if (leaving == 0) return outcome;
-        var summary = $"{outcome.Summary}; {Words.Count(leaving, "slot")} left for RollService to drain";
+        var summary = $"{outcome.Summary}; {Words.Count(leaving, "slot")} to be drained later by RollService";
         return outcome with { Summary = summary };
     }
 

@@ -134,7 +134,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         ClusterDeclarations.Read(run.Settings);
         if (await context.IsLocalCloudDownAsync(run.Cancellation))
             return StageOutcome.Planned(
-                Name, $"would roll every slot whose task definition is out of date: {LocalUpCommand.NotRunning}");
+                Name, $"would roll every slot whose task definition is out of date ({LocalUpCommand.NotRunning})");
 
         await AllGuards.RequireAsync(guarded, Before.Rolling);
         await AllGuards.RequireAsync(guarded, Before.FirstStop);

@@ -111,7 +111,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     /// <summary>Shows what would be deleted, and prompts for the cluster's name unless it was passed with <c>--confirm</c>.</summary>
     public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
     {
-        var kept = Words.List(plan.KeptNames, none: "only what is outside the stack");
+        var kept = Words.List(plan.KeptNames, none: "only resources outside the Pulumi stack");
         output.Say($"{plan.Deleted.Count} resources of {clusterName} will be deleted. Kept: {kept}.");
 
         var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");

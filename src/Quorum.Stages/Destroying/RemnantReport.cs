@@ -25,7 +25,7 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
 
         if (settings.Infra.ContainerInsights)
             yield return $"  any log group under /aws/ecs/containerinsights/{settings.EcsClusterName}/: free once its events have expired";
-        yield return "  the bucket and the key of Pulumi's state, which other clusters may use: about 1 USD a month for a KMS key";
+        yield return "  the bucket and encryption key of Pulumi's state, which other clusters may use: about 1 USD a month for a KMS key";
     }
 
     /// <summary>

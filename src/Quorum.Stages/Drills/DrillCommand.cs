@@ -80,7 +80,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public StageOutcome Preview(QuorumSettings settings)
     {
         var slot = DrillSlot ?? "a slot or zone that the drill chooses";
-        var target = $"{slot} of {settings.ClusterName} ({ReadKind().Name()})";
+        var target = $"{slot} in cluster {settings.ClusterName} (drill kind: {ReadKind().Name()})";
         var summary = $"would start test writes, inject a fault into {target} and wait until the cluster is green again";
         return StageOutcome.Planned(Name, summary);
     }

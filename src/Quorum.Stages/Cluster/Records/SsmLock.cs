@@ -18,7 +18,8 @@ internal sealed class SsmLock(RecordStore records)
     private const int Tries = 3;
 
     /// <summary>
-    /// The value of a released lock. It is a lock that expired long ago, so that earlier Quorum releases also treat it as free.
+    /// The value of a released lock. The value describes a lock that expired long ago, so that earlier Quorum releases also treat the lock
+    /// as free.
     /// </summary>
     private static readonly LockText Free = new("somebody who removed it", "", DateTimeOffset.UnixEpoch, "", 0);
 
@@ -55,7 +56,8 @@ internal sealed class SsmLock(RecordStore records)
             var written = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
             if (written == version + 1) return new(true, next.Name, next.Heartbeat);
         }
-        throw new TransientPortException($"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: other runs keep overwriting the lock");
+        throw new TransientPortException(
+            $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: other runs keep overwriting the lock, so this run cannot write it");
     }
 
     /// <returns>The last valid lock value, and the parameter's newest version (0 if the parameter does not exist).</returns>

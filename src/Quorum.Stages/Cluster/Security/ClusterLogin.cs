@@ -91,7 +91,7 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
     {
         if (await store.ReadAsync(names.TrustedCas, cancellation) is not { } cas) return null;
         var (user, password) = await CredentialsAsync(account, cancellation)
-            ?? throw new StageException($"{account} has no login.", $"list the existing logins: {Advice.To("Application")}");
+            ?? throw new StageException($"{account} has no login in SSM.", $"list the existing logins: {Advice.To("Application")}");
         return new(user, names.UserPassword(user), names.TrustedCas, cas, password);
     }
 

@@ -105,8 +105,8 @@ public static class ClusterRoles
         "indices:admin/data_stream/lifecycle/get", "indices:admin/data_stream/lifecycle/explain",
     ];
 
-    // The deploy user must not create templates or ingest pipelines. It may read quorum-*, so a template that adds a quorum-* alias would
-    // let it read the team's indices. A pipeline would let it change the team's documents.
+    // The deploy user must not create templates or ingest pipelines. That user may read the indices quorum-*, so a template that gives the
+    // team's indices a quorum-* alias would let the user read them too. A pipeline would let the user change the team's documents.
     private static readonly string[] Deploying =
     [
         "cluster:admin/settings/update", // to restrict allocation while a slot restarts, and to enable it again

@@ -5,7 +5,8 @@ namespace Quorum.Cluster.Security;
 
 /// <summary>
 /// Records secure settings that were removed, but whose SSM parameters an ECS service still needs to start a task. New task definition
-/// revisions omit these settings. Each entry includes the parameter version, so it does not affect a value written later.
+/// revisions omit these settings. Each entry includes the parameter's version, so a setting that is stored again no longer counts as
+/// removed.
 /// </summary>
 internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 {

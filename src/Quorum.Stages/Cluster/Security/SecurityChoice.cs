@@ -32,7 +32,7 @@ public sealed record SecurityChoice(bool On, string Why)
                 + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
-            $"The cluster has formed, but its certificates are gone from SSM ({facts.Path}/tls/state).",
+            $"The cluster has formed with TLS, but its certificates are gone from SSM: {facts.Path}/tls/state is missing.",
             "restore the SSM parameters, or restore a snapshot into a new cluster; the running nodes would reject new certificates"),
         { Formed: true } => new(
             false,

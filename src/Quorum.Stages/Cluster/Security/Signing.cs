@@ -1,8 +1,9 @@
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// The dates of the latest signing of the slots' certificates. A node loads its certificate at startup, so its start time shows which
-/// certificate it has. This works without querying the cluster or reading a slot's secrets.
+/// Records when the slots' certificates were last signed, and when they expire. A node loads its certificate at startup, so a node that
+/// started before the signing still has an older certificate. Quorum thus knows each node's expiry date without querying the cluster or
+/// reading a slot's secrets.
 /// </summary>
 /// <param name="Ends">The expiry time of the certificates in SSM.</param>
 /// <param name="FormerEnds">The earliest certificate expiry among the nodes that started before the signing.</param>

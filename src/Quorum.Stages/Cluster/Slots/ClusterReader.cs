@@ -152,7 +152,8 @@ internal sealed class ClusterReader(
         var (voters, foreign, absent) = (SlotSet.Empty, 0, 0);
         foreach (var id in ids)
         {
-            // If a slot's node has a new id, the old id in the voting configuration counts as an absent node.
+            // A slot's node may have been replaced by a node with a new id. If the voting configuration still lists the old id, count that
+            // id as an absent voter.
             if (!slotOfId.TryGetValue(id, out var slot) || (slot >= 0 && views[slot] is { } now && now.Id != id)) absent++;
             else if (slot >= 0) voters |= SlotSet.Of(slot);
             else foreign++;

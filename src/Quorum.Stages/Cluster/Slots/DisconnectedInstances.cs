@@ -85,7 +85,7 @@ internal sealed class DisconnectedInstances(StageContext context)
 
         public async ValueTask TerminateAsync(string instanceId, CancellationToken cancellation)
         {
-            // Find the disconnected instances first, because termination also disconnects a healthy agent.
+            // List the disconnected instances before terminating. Afterwards, an agent that was healthy would appear disconnected too.
             var registered = await disconnected.FindAsync(cancellation);
             await port.TerminateAsync(instanceId, cancellation);
             foreach (var instance in registered.Where(each => each.Ec2InstanceId == instanceId))

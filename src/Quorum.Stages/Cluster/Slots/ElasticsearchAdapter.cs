@@ -173,7 +173,7 @@ public sealed class ElasticsearchAdapter(
     /// </summary>
     internal async ValueTask CallAsync(Func<ElasticsearchClient, Task> call)
     {
-        var client = _client ?? throw new TransientPortException("Elasticsearch was not read yet");
+        var client = _client ?? throw new TransientPortException("Quorum has not read the addresses of the Elasticsearch nodes yet");
         try
         {
             await call(client);

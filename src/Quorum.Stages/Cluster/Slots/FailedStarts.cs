@@ -42,7 +42,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
 
         if (view.LastFailure is not { } failure) return view;
 
-        // A process that is killed logs no cause.
+        // A process that was killed had no chance to log a cause, so its log is not searched.
         if (failure.ExitCode is null or 0 or Terminated or StopView.Killed) return view;
         if (failure.StoppedAt < view.DeploymentStarted) return view;
 

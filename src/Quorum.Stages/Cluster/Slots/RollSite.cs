@@ -149,7 +149,8 @@ internal sealed class RollSite(
         var without = Present.Slots.Select(slot => slot.Name).Where(slot => !templates.ContainsKey(slot)).ToList();
         if (without.Count > 0)
             throw new StageException(
-                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}", Advice.ProvisionInfra);
+                $"No launch template is tagged {TaggedInstances.SlotTag} = {string.Join(", ", without)}, so no instance was replaced.",
+                Advice.ProvisionInfra);
         return new Goal(
             infra.ClusterName,
             Present.Slots.Select((slot, index) => slot with { Launch = templates[slot.Name], Version = now[index].Version }));

@@ -40,8 +40,8 @@ public sealed class SlotGuard(StageContext context)
     }
 
     /// <summary>
-    /// Deletes the services of removed slots after the plan was applied. A service left behind would count as a slot
-    /// that still runs its old image.
+    /// Deletes the ECS services of removed slots after the stack update. Otherwise Quorum would mistake a leftover service for a slot that
+    /// still runs an old image.
     /// </summary>
     public async Task DeleteServicesAsync(CancellationToken cancellation)
     {

@@ -71,7 +71,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
         var migrates = phase.Has("migrate") && $"{phase.Actions["migrate"]!["enabled"]}" != "false";
         if (!migrates || !LifecycleActionReview.HasFilters(phase.Actions["allocate"])) return;
 
-        var both = $"both migrate and allocate choose the nodes in the phase {phase.Name}";
+        var both = $"both migrate and allocate choose the nodes in the phase {phase.Name}, so the two actions conflict";
         file.Refuse(phase.Actions["migrate"], both, "delete one of them");
     }
 
@@ -107,7 +107,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             }
 
             if (phase.Has(Mount) && phase.Repository != first.Repository)
-                file.Refuse(phase.Actions[Mount], "a policy can use only one repository", $"use {first.Repository}");
+                file.Refuse(phase.Actions[Mount], "a policy can use only one repository", $"use {first.Repository} in every phase");
         }
     }
 
@@ -122,7 +122,7 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             var times = EsValue.Milliseconds($"{later}") / EsValue.Milliseconds($"{earlier}");
             if (times > 1 && double.IsInteger(times.Value)) continue;
 
-            var problem = $"the downsampling interval {later} must be a multiple of the earlier phase's interval {earlier}, and longer";
+            var problem = $"the downsampling interval {later} must be a larger multiple of the earlier phase's interval {earlier}";
             file.Refuse(later, problem, $"use a multiple that is at least twice {earlier}, with the unit d, h, m or s");
         }
     }

@@ -20,7 +20,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
         if (body.Remove("count", out var count) && EsValue.Number($"{count}") > rules.Count)
             file.Refuse(
                 body,
-                $"this pasted response has only {rules.Count} of {count} rules",
+                $"this file is a pasted GET response that has only {rules.Count} of {count} rules, so the other rules would be lost",
                 $"request the synonym set again with ?size={Most}, or delete the count field");
 
         var ids = new HashSet<string>();

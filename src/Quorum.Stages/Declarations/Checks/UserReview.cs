@@ -34,7 +34,9 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if (body is not JsonObject map || !map.Remove("password", out var password)) return;
 
         file.Refuse(
-            password, "a password must not be in a file", $"delete it, or write initial_password: ssm:secrets/{name}");
+            password,
+            "a password must not be in a file",
+            $"delete it, or write initial_password: ssm:secrets/{name} to read the password from SSM");
     }
 
     private void CheckUser(string name, JsonNode body)

@@ -19,7 +19,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         get
         {
             var values = Marks.Select(mark => Given(mark.Name) ?? mark.Default).ToList();
-            var shown = $"the watermarks would be {Shown(values)}";
+            var shown = $"the watermarks would be {Shown(values)}, which Elasticsearch rejects";
             var shares = values.ConvertAll(EsValue.Share);
 
             if (shares.TrueForAll(share => share is not null))
@@ -55,6 +55,8 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         var bytes = shown.ConvertAll(value => (double?)(EsValue.Bytes(value) ?? double.MaxValue));
         if (Fall(bytes)) return null;
 
-        return new($"max_headroom would be {Shown(shown)}", "set all three, with values that decrease from low to flood_stage");
+        return new(
+            $"max_headroom would be {Shown(shown)}, which Elasticsearch rejects",
+            "set all three, with values that decrease from low to flood_stage");
     }
 }

@@ -148,8 +148,9 @@ internal sealed class FitCheck
     }
 
     /// <summary>
-    /// Returns whether to check a component template that no known template uses. A built-in data stream template may still use it, so it
-    /// is skipped if it sets no tier and its shards fit the hot tier, where data streams start.
+    /// Returns whether to check a component template that no known index template uses. A built-in data stream template may still use the
+    /// component, and data streams start in the hot tier. The check is therefore skipped if the component sets no tier and its shards fit
+    /// the hot tier.
     /// </summary>
     private bool FitsNoDataStream(NewIndex index)
     {
@@ -181,5 +182,5 @@ internal sealed class FitCheck
         return misfit is { In.Place.Length: 0 } ? misfit with { In = policy, What = OfStored(misfit) } : misfit;
     }
 
-    private static string OfStored(Misfit misfit) => $"in {misfit.In.Id}, which has no file: {misfit.What}";
+    private static string OfStored(Misfit misfit) => $"in {misfit.In.Id}, which no file in cluster/ declares: {misfit.What}";
 }

@@ -82,7 +82,7 @@ internal sealed class Lifecycle(Definition policy)
         return new(
             giver,
             $"this template gives every new index the rollover alias {alias.Value}, so Elasticsearch "
-                + "refuses to roll over",
+                + "would reject every rollover",
             "delete the alias from the template, and add it only to the first index");
     }
 

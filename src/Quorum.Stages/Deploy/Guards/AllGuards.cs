@@ -15,8 +15,9 @@ internal static class AllGuards
     [
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
 
-        // The "history" check must run before the "version" check. If a hotfix has upgraded Elasticsearch, both refuse a checkout that
-        // lacks the hotfix. A refused CI job still renews expiring certificates, but only if the refusal came from "history".
+        // The "history" check must run before the "version" check. A refused CI job still renews expiring certificates, but only if
+        // "history" refused it. Both checks refuse a checkout that lacks a hotfix which upgraded Elasticsearch, and only the first refusal
+        // counts.
         Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
         {
             Consent = "--confirm",

@@ -29,7 +29,8 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     public Func<PlannedChange, Problem?>? Since { get; init; }
 
     /// <summary>
-    /// Whether the stage performs this check itself during a real run. If so, the guard runs separately only in a preview.
+    /// True if the stage's own work includes this check. The separate check then runs only in a plan or dry run, where that work is not
+    /// done.
     /// </summary>
     public bool IsPartOfTheWork { get; init; }
 

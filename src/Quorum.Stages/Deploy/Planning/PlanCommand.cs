@@ -36,7 +36,8 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         if (github.IsActive) github.AppendSummary(text.ForSummary());
         if (plan.Refusal is not null) throw plan.Refusal;
 
-        // Needing an administrator is only a warning: the change may be correct, and a failed check would block the merge forever.
+        // Only warn that an administrator must apply the change. The change may be correct, and a failed check would keep the pull request
+        // from ever being merged.
         if (plan.Administrator is not null)
             github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
     }

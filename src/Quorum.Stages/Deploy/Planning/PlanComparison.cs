@@ -97,11 +97,11 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
     {
         var moves = before.Present?.Kibana?.HasAddressOf(settings.Infra) == false;
         var resizes = before.Present?.Kibana is { } kibana && (kibana.MemoryGiB ?? KibanaSize.LeastGiB) != settings.Infra.KibanaMemory;
-        if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"a new task, with {settings.Infra.KibanaMemory} GiB of memory";
-        if (tag == _earlier.KibanaTag) return moves ? "a new task, because the address changes" : null;
+        if (tag is not null && tag == _earlier.KibanaTag && resizes) return $"restarts with {settings.Infra.KibanaMemory} GiB of memory";
+        if (tag == _earlier.KibanaTag) return moves ? "restarts, because the address changes" : null;
         if (tag is null) return "removed";
 
-        return _earlier.KibanaTag is null ? "added" : "a new task, because the image changes";
+        return _earlier.KibanaTag is null ? "added" : "restarts, because the image changes";
     }
 
     private string Basis()

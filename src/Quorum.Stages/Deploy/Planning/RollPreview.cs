@@ -211,7 +211,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var restarts = roll is { NothingToDo: false } ? $"{roll}" : "";
         var numbered = changes.Select((change, index) => $"{index + 1,3}. {change}\n");
-        return $"{restarts}steps to reach the declared slots:\n{string.Concat(numbered)}";
+        return $"{restarts}steps to change the current slots into the declared slots:\n{string.Concat(numbered)}";
     }
 
     /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
