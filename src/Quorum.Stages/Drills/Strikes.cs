@@ -58,7 +58,8 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             var running = await ec2.TaggedAsync(settings.ClusterName, TaggedInstances.SlotTag, slots, ["running"], cancellation);
             if (running.Count != slots.Count)
                 throw new StageException(
-                    $"Expected {Words.Count(slots.Count, "running instance")} for {string.Join(", ", slots)}, but found {running.Count}.",
+                    $"No instance was terminated. Expected {Words.Count(slots.Count, "running instance")} "
+                        + $"for {string.Join(", ", slots)}, but found {running.Count}.",
                     Advice.Status);
             await ec2.TerminateInstancesAsync(
                 new TerminateInstancesRequest([.. running.Select(instance => instance.InstanceId)]), cancellation);

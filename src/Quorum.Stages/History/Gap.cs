@@ -15,8 +15,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
     public IReadOnlyList<string> Since { get; private init; } = [];
 
     /// <summary>
-    /// Whether earlier Quorum releases also required confirmation in this situation. If so, a confirmation stored in a settings file is
-    /// still accepted.
+    /// Whether earlier Quorum releases also required confirmation for this reason. If so, a confirmation stored in a parameters file is
+    /// still accepted, for compatibility.
     /// </summary>
     public bool WasAskedBefore { get; private init; }
 
@@ -85,7 +85,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         string UpdateAdvice() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch; a squash merge also works",
-            (_, false, _) => $"have commit {newest} merged, get the newer commits (git pull), then {then}",
+            (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits (git pull), then {then}",
             (_, _, true) => $"get the newer commits (git pull), then {then}",
             _ => $"get the newer commits (switch to your branch, and git pull), then {then}",
         };

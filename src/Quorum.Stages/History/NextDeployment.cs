@@ -14,8 +14,8 @@ internal sealed record NextDeployment(
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
     /// <summary>
-    /// Whether this checkout has exactly the node configuration that Rollback would now revert. False if that configuration is already
-    /// recorded as rolled back.
+    /// Whether running Rollback now would revert exactly the node configuration in this checkout. False if that configuration has already
+    /// been rolled back.
     /// </summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
         && Record.History.RollbackPoint is { } point

@@ -237,7 +237,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
         await new BootstrapFlagRepair(Context, progress).TryReadBackAsync(interrupt);
 
-        // Discard the cached cluster, because another run may have changed the cluster before this run took the lock.
+        // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
         Results.Found = null;
     }
 

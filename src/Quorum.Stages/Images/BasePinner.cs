@@ -74,7 +74,7 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         var repository = settings.BaseImage[..settings.BaseImage.LastIndexOf(':')];
         var (newest, digest) = (ElasticsearchVersion.Parse(settings.ElasticsearchVersion), "");
         while (await FindAsync($"{repository}:{Next(newest)}", cancellation) is { } found) (newest, digest) = (Next(newest), found);
-        if (digest.Length == 0) return StageOutcome.Unchanged(stage, $"the registry has no patch after {newest}");
+        if (digest.Length == 0) return StageOutcome.Unchanged(stage, $"the registry has no patch release after Elasticsearch {newest}");
 
         settings.KnownVersions.Require([settings.ElasticsearchVersion], $"{newest}", settings.AllowVersions);
         var signed = await SignedByAsync(settings, digest, cancellation);
@@ -124,7 +124,8 @@ public sealed class BasePinner(HttpClient http, IClock clock)
     private Task<string> SignedByAsync(QuorumSettings settings, string digest, CancellationToken cancellation)
     {
         var (host, name, _) = PublicRegistry.Split(settings.BaseImage);
-        if (!ImageSignature.Publishers.TryGetValue(host, out var key)) return Task.FromResult($"not checked: no key is known for {host}");
+        if (!ImageSignature.Publishers.TryGetValue(host, out var key))
+            return Task.FromResult($"not checked: no signing key is known for {host}");
         if (settings.SkipRules.Contains(ImageSignature.Rule)) return Task.FromResult("not checked: the check is listed in SkipRules");
         return AskAsync(host, async registry =>
         {

@@ -27,7 +27,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
 
     /// <summary>
     /// Replaces each link below <c>config/</c> with the file that it points to. A link to a file outside that folder
-    /// would lead nowhere in the image.
+    /// would be broken in the image.
     /// </summary>
     public static BuildContext WithLinkedFiles(BuildContext context) =>
         context with { Entries = [.. context.Entries.Select(entry => Followed(entry, context))] };

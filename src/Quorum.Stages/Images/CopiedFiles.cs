@@ -91,7 +91,7 @@ internal static partial class CopiedFiles
         return new DirectoryInfo(folder).GetFileSystemInfos().Select(item => item.Name);
     }
 
-    // This matches the files that the pipeline reads itself, notes, and the files of editors and tools.
+    // Matches files that need no COPY step: files that Quorum reads itself, Markdown notes, and files created by editors and tools.
     [GeneratedRegex(@"^(Dockerfile|scan-exceptions\.json)\z|(^|/)(\.|Thumbs\.db\z)|(\.md|~)\z")]
     private static partial Regex NotForTheImage();
 }

@@ -25,7 +25,7 @@ public sealed partial class DockerIgnore
             var includes = line[0] == '!';
             try
             {
-                if (line == "!") throw new ArgumentException("\"!\" alone excludes nothing");
+                if (line == "!") throw new ArgumentException("\"!\" must be followed by a pattern");
                 if (Pattern(includes ? line[1..].Trim() : line) is { } pattern) _lines.Add((includes, pattern));
             }
             catch (ArgumentException error)

@@ -18,9 +18,13 @@ public static class DockerfileLint
     [
         ($@"^(?!({Known})\b)\S+", "is an unknown instruction", "correct the typing mistake, or end the line before it with a backslash"),
         (@"^(?!CMD)\w+$", "has no arguments", "complete or delete it"),
-        ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit", "remove the flag and use a plain COPY, which keeps execute bits"),
-        (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+", "is a here-document: it needs BuildKit", "COPY the text from a file"),
-        (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only", "declare an ARG of your own and pass it"),
+        ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit, but the image must also build with Docker's classic builder",
+            "remove the flag and use a plain COPY, which keeps execute bits"),
+        (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+",
+            "is a here-document: it needs BuildKit, but the image must also build with Docker's classic builder",
+            "COPY the text from a file"),
+        (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only, and would be empty in Docker's classic builder",
+            "declare an ARG of your own and pass it"),
         (@"^FROM (--\S+ +)*\S+:latest\b", "is a moving tag", "name a version and pin its digest in base.lock.json"),
         (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "name the target as the last word"),
     ];
@@ -43,10 +47,10 @@ public static class DockerfileLint
         }
 
         var first = instructions.Find(each => !each.Is("ARG"));
-        if (first?.Is("FROM") != true) Add(first?.Line ?? 1, "FROM is missing", "only ARG may come before FROM");
+        if (first?.Is("FROM") != true) Add(first?.Line ?? 1, "FROM is missing", "begin the file with FROM; only ARG may come before FROM");
         var user = instructions.FindLast(each => each.Is("USER") || each.Is("FROM"));
         if (user is not null && Regex.IsMatch(user.Text, @"^USER +(root|0)(:|$)", RegexOptions.IgnoreCase))
-            Add(user.Line, "the image would run as root", "end with USER 1000:0");
+            Add(user.Line, "the image would run as root", "end the Dockerfile with USER 1000:0");
         return findings;
 
         void Add(int line, string problem, string remedy) => findings.Add($"Dockerfile line {line}: {problem} → {remedy}");

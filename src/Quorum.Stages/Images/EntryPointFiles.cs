@@ -37,7 +37,8 @@ public static class EntryPointFiles
                 var isEdited = Convert.ToHexStringLower(copy.Sha256) != released;
                 if (isEdited)
                 {
-                    const string problem = "this copy is used instead of Quorum's built-in file, and gets no updates";
+                    const string problem =
+                        "this copy is used instead of Quorum's built-in file, and gets no updates when you update Quorum";
                     findings.Warn(name, null, problem, "delete it unless you need it");
                     continue;
                 }

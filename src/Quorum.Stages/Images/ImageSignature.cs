@@ -35,7 +35,8 @@ internal sealed class ImageSignature(HttpClient http, PublicRegistry registry, s
                 return;
         }
         throw new StageException(
-            $"The registry's {repository}@{digest} is not signed by the key of {keyAddress}: it may not be the publisher's image.",
+            $"The registry's {repository}@{digest} is not signed by the key published at {keyAddress}: "
+                + "it may not be the publisher's image.",
             $"contact the publisher, or pin the image anyway with --skip-rules {Rule}");
     }
 

@@ -12,7 +12,7 @@ internal static class StartCommand
     private const string Place = $"/usr/local/bin/{Script}";
     private const string CopyStep = $"COPY {Script} NodeLock.java /usr/local/bin/";
     private const string EntryStep = $"""ENTRYPOINT ["{Place}"]""";
-    private const string MissingFeatures = "a node skips its TLS setup, cluster bootstrap, keystore setup and data volume check";
+    private const string MissingFeatures = "a node would skip its TLS setup, cluster bootstrap, keystore setup and data volume check";
 
     /// <summary>The entry point argument that starts a node. The entry point runs any other argument as an ordinary command.</summary>
     private const string Server = "eswrapper";
@@ -30,7 +30,8 @@ internal static class StartCommand
         if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
 
         Remedy remedy = $"add {string.Join(" and ", missing)}";
-        findings.Warn(File, null, $"Quorum's entry point is added, because without it {MissingFeatures}", remedy);
+        findings.Warn(
+            File, null, $"Quorum's entry point is added to the image automatically, because without it {MissingFeatures}", remedy);
         return $"{text.TrimEnd()}\n{string.Join('\n', missing)}\n";
     }
 

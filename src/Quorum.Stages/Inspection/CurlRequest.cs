@@ -30,7 +30,7 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
             problems.Add(TypedText.OneOf("CurlMethod", method, Methods));
         else if (IsWrite(method) && user is null)
             problems.Add(new(
-                "CurlAs", "", $"expected the user who sends the {method}: {LoginReader.Superuser}, or an application"));
+                "CurlAs", "", $"expected the user who sends the {method}: {LoginReader.Superuser}, or an application's name"));
 
         var rightName = user is null ? null : Account.NameProblem(user);
         if (rightName is not null) problems.Add(new("CurlAs", user!, $"expected {rightName}"));

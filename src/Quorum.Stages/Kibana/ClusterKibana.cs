@@ -49,7 +49,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         if (why is null) return;
 
         throw new StageException(
-            $"No slot was touched, because Quorum needs a tunnel to create Kibana's service token: {why}.",
+            $"No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token: {why}.",
             $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Again}\n"
                 + $"see {Advice.Docs("access")}");
     }

@@ -71,6 +71,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
                 $"The user and password of {ConnectAs} are in {Path.GetRelativePath(run.Settings.Root, file)}");
         else if (ConnectAs is null)
             run.Output.Say(
-                $"For a login, name the user elastic or a Reader account, for example: {Advice.Again.With("--connect-as", "elastic")}");
+                $"To get a password for Kibana, specify the user elastic or a Reader account, "
+                    + $"for example: {Advice.Again.With("--connect-as", "elastic")}");
     }
 }

@@ -91,7 +91,8 @@ internal sealed class KibanaDialer(StageContext context, KibanaService service, 
         }
         catch (Exception none) when (none is NoTunnelException or HttpRequestException)
         {
-            throw new StageException($"Kibana needs a tunnel: {none.Message}", Advice.Docs("access"), none);
+            throw new StageException(
+                $"Kibana needs a tunnel through Session Manager, but none could be opened: {none.Message}", Advice.Docs("access"), none);
         }
     }
 }

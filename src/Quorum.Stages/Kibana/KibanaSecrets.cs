@@ -57,7 +57,8 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
         await superuser!.AuthenticateAsync(cancellation);
         if (superuser.UsesRunCommand)
             throw new StageException(
-                "Kibana needs a new service token. Creating it requires a tunnel, because RunCommand would keep the token in its history.",
+                "Kibana needs a new service token. Creating it requires a Session Manager tunnel, "
+                    + "because SSM RunCommand would keep the token in its history.",
                 $"install session-manager-plugin, then run {Advice.Again}");
 
         var now = clock.Now.UtcDateTime;

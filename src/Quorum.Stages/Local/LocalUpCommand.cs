@@ -41,7 +41,7 @@ internal sealed record LocalUpCommand : Command
             return await StartAsync(run, isDryRun: true);
 
         run.Results.Settings = run.Settings;
-        return StageOutcome.Planned(Name, $"would start on {run.Settings.LocalEndpoint}, or on the next free port");
+        return StageOutcome.Planned(Name, $"would start the embedded AWS on {run.Settings.LocalEndpoint}, or on the next free port");
     }
 
     private async Task<StageOutcome> StartAsync(CommandRun run, bool isDryRun)

@@ -221,7 +221,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             _warnings.Add(
                 $"an API key of {account} keeps its previous permissions, "
                 + "because Elasticsearch before 8.4 cannot change them: "
-                + $"to replace the key, rotate the login and then retire the previous login, see {Advice.Docs("access")}");
+                + $"to replace the key, use --login-action rotate and later --login-action retire; see {Advice.Docs("access")}");
         }
     }
 
@@ -247,7 +247,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     private static string NeedsTunnel(string account) =>
-        $"{account} needs a new API key. Creating it requires a tunnel, because RunCommand would keep the key in its history";
+        $"{account} needs a new API key. Creating it requires a Session Manager tunnel, "
+            + "because SSM RunCommand would keep the key in its history";
 
     /// <summary>Indicates that the Elasticsearch user whose login is stored in SSM has no valid API key.</summary>
     /// <param name="Why">What happened to the user's last key; null if the user never had a key.</param>

@@ -184,8 +184,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
     /// <summary>Creates a new login and stores it in SSM. The previous login works until <see cref="RetireAsync"/>.</summary>
     /// <returns>
-    /// False if the old login of the last rotation is not retired yet. No new login is created then, because clients may still use the old
-    /// login.
+    /// False if the old login of the last rotation has not been deleted yet. No new login is created then, because clients may still use
+    /// the old login.
     /// </returns>
     public async Task<bool> RotateAsync(string account, CancellationToken cancellation)
     {
@@ -244,7 +244,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
         if (hasNewKey)
             throw new StageException(
-                $"Nothing was retired: the new API key of {account} was only just created, "
+                $"Nothing was retired, and the previous login still works: the new API key of {account} was only just created, "
                     + "so its clients still use the previous key.",
                 $"restart the clients that log in as {account}, then run {Advice.Again}");
 

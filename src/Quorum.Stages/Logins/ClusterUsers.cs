@@ -57,7 +57,8 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
     {
         var login = await AdminAsync(cancellation)
             ?? throw new StageException(
-                "This cluster has no users whose passwords could be rotated.", "this cluster's Elasticsearch has no x-pack security");
+                "This cluster has no users whose passwords could be rotated.",
+                "no action is needed: this cluster's Elasticsearch has no x-pack security");
         var admin = connect(login);
         var now = new List<string>();
         foreach (var (use, role) in ClusterRoles.All)

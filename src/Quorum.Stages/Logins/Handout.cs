@@ -78,7 +78,7 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         foreach (var (file, resource, _) in Samples) yield return (file, Sample(resource));
         if (IsApplication)
         {
-            // These empty files keep the repository's build settings away from hello.cs.
+            // These empty files prevent the sample program hello.cs from inheriting the repository's MSBuild settings.
             yield return ("Directory.Build.props", "<Project />\n");
             yield return ("Directory.Build.targets", "<Project />\n");
         }

@@ -170,7 +170,9 @@ internal abstract record LoginCommand : Command
         var changesEntry = Request.Indices.Count > 0 || Request.Permissions is not null || Request.Key is not null;
         if (present.Declared && (Request.Action == LoginAction.Remove || changesEntry))
             throw new StageException(
-                $"{name} is declared in cluster/users.yml.", $"change it there, then run {Advice.Deploy}");
+                $"{name} is declared in cluster/users.yml. "
+                    + "This command cannot remove that login or change its settings.",
+                $"change it there, then run {Advice.Deploy}");
 
         if (present.Target == wanted.Target) return;
 
@@ -264,7 +266,8 @@ internal abstract record LoginCommand : Command
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(
-                    $"The last rotation of {name} is not finished: clients may still use the previous login.", retire);
+                    $"The last rotation of {name} is not finished: clients may still use the previous login. No new rotation was started.",
+                    retire);
         }
 
         return Outcome(changed: true, $"{name} has a new login; the previous login still works").Advising(retire);

@@ -37,7 +37,8 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     }
 
     /// <summary>
-    /// Stores a new API key in SSM. A key whose id is not in SSM counts as retired, so the id is written before clients can read the key.
+    /// Stores a new API key in SSM. The id is written before clients can read the key, because Quorum invalidates a key whose id is not in
+    /// SSM.
     /// </summary>
     public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
     {

@@ -7,8 +7,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Plans the alias changes with which the last round of a move reproduces the old cluster's aliases. An alias may also point to indices
-/// that were moved earlier or will be moved later. This class sends no requests.
+/// Plans how the final MoveIn run recreates the old cluster's aliases on this cluster. An alias may also point to indices that were moved
+/// earlier or will be moved later. This class sends no requests.
 /// </summary>
 internal sealed class AliasPlan
 {
@@ -48,7 +48,7 @@ internal sealed class AliasPlan
             return;
         }
 
-        // An interrupted last round may have added aliases that the old cluster has removed since. Remove them here too.
+        // An interrupted final MoveIn run may have added aliases that the old cluster has since removed. Remove them from this cluster too.
         Actions.AddRange(here.Where(_moving.Contains).Except(names).Select(index => Action("remove", index, alias, [])));
         if (names.Any(_moving.Contains)) Join(alias, there, here);
         else if (WritesElsewhere(alias, there, here))

@@ -38,7 +38,7 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
         return [.. IndicesOf(changes)];
     }
 
-    /// <returns>An obstacle for each copied index that rejected the mappings of its original.</returns>
+    /// <returns>A problem for each copied index whose mappings could not be updated to match the old cluster.</returns>
     public async Task<List<Obstacle>> MappingsAsync(IEnumerable<DefinitionGap> gaps)
     {
         var refused = new List<Obstacle>();
@@ -46,7 +46,10 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
         {
             var path = $"/{Uri.EscapeDataString(gap.Copy.Name)}/_mapping";
             if (await RefusalOfAsync(client.DefineAsync(path, gap.Mappings(), cancellation)) is { } why)
-                refused.Add(new(gap.Copy.Name, $"its mappings have changed since the snapshot: {why}", MoveProof.NewSnapshot));
+                refused.Add(new(
+                    gap.Copy.Name,
+                    $"its mappings have changed since the snapshot, and this cluster rejected the change: {why}",
+                    MoveProof.NewSnapshot));
         }
 
         return refused;

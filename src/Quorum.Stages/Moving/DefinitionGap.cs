@@ -8,8 +8,8 @@ namespace Quorum.Moving;
 internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Original)
 {
     /// <summary>
-    /// The setting that attaches a lifecycle policy. It is copied only in the last round of a move, because the policy could otherwise roll
-    /// over or delete the copied index.
+    /// The setting that attaches a lifecycle policy. Only the final MoveIn run copies it, because the policy could otherwise roll over or
+    /// delete the copied index during the move.
     /// </summary>
     public const string Policy = "index.lifecycle.name";
 

@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Abandons a move without running its last round. This needs neither the old cluster nor its snapshots.</summary>
+/// <summary>Abandons an unfinished move of indices from an old cluster. This needs neither the old cluster nor its snapshots.</summary>
 internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveRequest request)
 {
     private const string Name = "MoveIn";
@@ -14,7 +14,9 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     private bool Deletes => request.GiveUp == OpenMove.Delete;
 
     public async Task<StageOutcome> PreviewAsync() =>
-        StageOutcome.Planned(Name, OpenMove.Among(await CopiesAsync()) is { } move ? Outlook(move) : "would find no move to give up");
+        StageOutcome.Planned(
+            Name,
+            OpenMove.Among(await CopiesAsync()) is { } move ? Outlook(move) : "would change nothing, because there is no move to give up");
 
     public async Task<StageOutcome> RunAsync(string? confirm)
     {
@@ -30,7 +32,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
             outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
         }
 
-        // Unregister the old cluster's snapshot repository, which an interrupted round leaves behind.
+        // Unregister the old cluster's snapshot repository, which an interrupted MoveIn run leaves registered.
         foreach (var from in run.Work.HandledAs(WorkHandling.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
             await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
         return outcome;
@@ -75,7 +77,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     {
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
         await client.ChangeSettingsOfAsync(move.Indices, MoveMark.Release, run.Cancellation);
-        return StageOutcome.Changed(Name, $"gave the move up; ready for writes: {move}")
-            .Warn("the old cluster's later writes, aliases and lifecycle policies were not copied");
+        return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")
+            .Warn("the old cluster's aliases, its lifecycle policies and any writes after the last snapshot were not copied");
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Verifies each copied index with <see cref="MoveProof"/> in the last round, and reports what was compared.</summary>
+/// <summary>Verifies each copied index with <see cref="MoveProof"/> in the final MoveIn run, and reports what was compared.</summary>
 /// <param name="origins">The recovery sources of the shards that this round has restored.</param>
 internal sealed class LastComparison(
     ElasticsearchClient client, MovePlan plan, ILookup<string, ShardOrigin> origins, CancellationToken cancellation)

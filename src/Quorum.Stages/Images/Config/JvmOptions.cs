@@ -76,7 +76,7 @@ internal sealed partial class JvmOptions(Findings findings)
         }
         else if (_initial.Bytes != _max.Bytes)
         {
-            var problem = $"{heap.Option} differs from {_initial.Option}, which fails a bootstrap check";
+            var problem = $"{heap.Option} differs from {_initial.Option}, which fails a bootstrap check, so nodes would not start";
             findings.Refuse(heap.File, heap.Line, problem, remedy);
         }
     }

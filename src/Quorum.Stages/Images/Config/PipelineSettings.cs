@@ -19,7 +19,7 @@ internal static partial class PipelineSettings
     private static readonly Remedy Roles =
         "node roles are set by NodeGroups, or by SlotsPerZone and \"dedicatedMasters\": true in InfraOptions";
 
-    private static readonly Remedy Address = "a node listens on its instance's address in --vpc-cidr";
+    private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in --vpc-cidr";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
 
     private static readonly Remedy Tls =
@@ -40,14 +40,14 @@ internal static partial class PipelineSettings
         ("path.data", _) => Ignored("the data is on the slot's volume"),
         ("node.attr.zone" or "cluster.routing.allocation.awareness.force.zone.values", _)
             or ("cluster.routing.allocation.awareness.attributes", not ["zone"]) =>
-            Ignored("shard copies are spread over the zones of --deploy-region"),
+            Ignored("Quorum sets up zone awareness, so shard copies are spread over the zones of --deploy-region"),
 
         ("cluster.initial_master_nodes", _) =>
             Refused(
                 "would let a node with an empty volume start a second cluster",
                 "Quorum sets it for the cluster's first start only"),
         ("discovery.type", not ["multi-node" or "zen"]) or ("discovery.zen.ping.unicast.hosts", _) =>
-            Refused("would keep a node from joining", Discovery),
+            Refused("would keep a node from joining the cluster", Discovery),
         ("discovery.seed_hosts", _) => Ignored(Discovery),
         var (name, _) when name.StartsWith("discovery.", StringComparison.Ordinal) =>
             Kept("changes how nodes find each other", "Quorum sets up discovery"),

@@ -80,7 +80,7 @@ internal static partial class PluginList
         }
         else
         {
-            const string problem = "a node downloads these plugins at each start, and does not start if a download fails";
+            const string problem = "a node downloads the plugins in this file at each start, and does not start if a download fails";
             findings.Warn(path, null, problem, remedy);
         }
     }

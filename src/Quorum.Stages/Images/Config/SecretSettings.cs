@@ -70,7 +70,7 @@ internal static partial class SecretSettings
             var secret = reachesImage ? SecretIn(Comment().Match(text).Value) : null;
             if (secret is null) continue;
 
-            findings.Warn(file.Path, line, $"the comment with {secret} {InClear}", "delete it if the value is real");
+            findings.Warn(file.Path, line, $"the comment with {secret} {InClear}", "delete the comment if it contains a real secret");
         }
     }
 

@@ -207,7 +207,7 @@ internal sealed partial class SettingsFile
 
         if (_parser.TryConsume<Scalar>(out var scalar)) return scalar;
 
-        Skip($"the list of {name} can hold only plain values", "put the item in quotes");
+        Skip($"the list of {name} can hold only plain values, not maps or other lists", "put the item in quotes");
         return null;
     }
 

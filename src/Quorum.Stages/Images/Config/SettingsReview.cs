@@ -101,7 +101,7 @@ internal sealed partial class SettingsReview(
         var variables = SettingsFile.Placeholder().Matches(value).Select(found => found.Groups[1].Value);
         foreach (var name in variables.Where(name => !IsDefined(name)))
         {
-            var problem = $"{setting.Name} needs ${{{name}}}, which the image does not set";
+            var problem = $"{setting.Name} needs ${{{name}}}, which the image does not set as an environment variable";
             Warn(setting, problem, "replace the variable with its value, or add an ENV line to the Dockerfile");
         }
     }

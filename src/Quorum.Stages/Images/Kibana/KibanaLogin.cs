@@ -23,7 +23,7 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
     {
         var secureCookies = Find(SecureCookies);
         if (secureCookies is { IsOn: true })
-            RefuseWithoutHttps(secureCookies, "disables the login form over plain HTTP, which Quorum uses", "delete it");
+            RefuseWithoutHttps(secureCookies, "disables the login form over plain HTTP, which Quorum uses to reach Kibana", "delete it");
         else if (Find(SameSite) is { Value: "None" } sameSite)
             Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}", "delete it");
 
@@ -69,12 +69,13 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
     {
         if (file.Text.Contains(HttpsMark, StringComparison.OrdinalIgnoreCase))
         {
-            Remedy useOwnAddress = $"log in at your own address; with this setting, you cannot log in through {Advice.To("Kibana")}";
+            Remedy useOwnAddress = $"log in through your own HTTPS load balancer; "
+                + $"with this setting, you cannot log in through {Advice.To("Kibana")}";
             findings.Warn(setting.File, setting.Line, $"{setting.Name} {what}", useOwnAddress);
             return;
         }
 
-        Remedy declareHttps = $"if users connect through your own HTTPS load balancer, add to {file.Path}: {HttpsMark}";
+        Remedy declareHttps = $"if users connect through your own HTTPS load balancer, add this comment to {file.Path}: {HttpsMark}";
         Refuse(setting, what, $"{remedy}; or {declareHttps}");
     }
 

@@ -45,7 +45,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         if (size < memory) return;
 
         var problem = $"a heap of {size} MiB does not fit the {memory} MiB of Kibana's task";
-        findings.Refuse(file, line, problem, "delete the option, so that Kibana sizes the heap; or raise kibanaMemory");
+        findings.Refuse(file, line, problem, "delete the option, so that Kibana sizes the heap; or raise kibanaMemory in InfraOptions");
     }
 
     public void Check(TextFile file)
@@ -77,7 +77,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
         if (setting.Name.EndsWith(".encryptionKey", StringComparison.Ordinal))
         {
-            var problem = $"{setting.Name} would be replaced by the key that Quorum keeps in SSM";
+            var problem = $"{setting.Name} would be replaced by the key that Quorum keeps in SSM, so it cannot be set here";
             findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecret(setting.Name));
             return;
         }
@@ -93,7 +93,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
             foreach (var name in needed.Except(variables.Select(variable => variable.Name)))
             {
                 Remedy remedy = $"write the value itself, or {ImageKind.Kibana.StoreSecret(setting.Name)}";
-                findings.Refuse(file, setting.Line, $"Kibana's task has no variable ${{{name}}}", remedy);
+                findings.Refuse(file, setting.Line, $"Kibana's task has no variable ${{{name}}}, but this setting refers to it", remedy);
             }
         }
     }
@@ -119,7 +119,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         if (milliseconds <= infra.KibanaTimeout * 1000L) return;
 
         var problem = $"the load balancer closes a request after {infra.KibanaTimeout} s, before elasticsearch.requestTimeout expires";
-        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout: {Advice.Docs("slow-dashboards")}");
+        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout in InfraOptions: {Advice.Docs("slow-dashboards")}");
     }
 
     [GeneratedRegex("^[^#]*--max[-_]old[-_]space[-_]size[= ](?<MiB>[0-9]{1,9})")]

@@ -50,7 +50,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             "refuses the login",
             "Check that DeployAccount and DeployRegion match the credentials, and that this machine's clock is right."),
         ("no such image|image not known|does not exist locally",
-            $"The Docker engine no longer has the image: {Advice.To("BuildImage PushToEcr")}"),
+            $"The Docker engine no longer has the image. To rebuild it, run {Advice.To("BuildImage PushToEcr")}"),
         (
             "registry cannot write",
             $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),

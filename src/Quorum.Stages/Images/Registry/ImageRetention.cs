@@ -31,7 +31,8 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         var kept = (await KeptAsync(cancellation)).Count;
         if (kept >= LifecyclePolicy.MaxKept)
             throw new StageException(
-                $"Repository {repository} already keeps {kept} deployed images. With more, its lifecycle policy could delete an image "
+                $"Repository {repository} already keeps {kept} deployed images, which is the limit. "
+                    + "With more, its lifecycle policy could delete an image "
                     + "that is in use.",
                 $"Remove the tags of images that no slot uses: aws ecr batch-delete-image --repository-name {repository} --image-ids "
                     + $"imageTag={LifecyclePolicy.KeepPrefix}…");

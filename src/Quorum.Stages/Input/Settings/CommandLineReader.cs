@@ -76,7 +76,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         if (named is not null)
         {
             var other = _targets.Except(named.Normalized(build).Items).FirstOrDefault();
-            if (other is not null) Refuse(other, "put all targets after --target, or all without it");
+            if (other is not null) Refuse(other, "put all targets after --target, or omit --target");
         }
         else if (_targets.Count > 0)
         {

@@ -51,7 +51,7 @@ public static class InputReader
             }
             else if (value.Items.Count > 0)
             {
-                var right = $"has no effect in a file; use {parameter.Option}";
+                var right = $"has no effect in a file; use {parameter.Option} on the command line";
                 problems.Add(parameter.Problem(value.Text, right, value.Place));
             }
         }

@@ -25,7 +25,7 @@ public static class KnownVersionsFile
         var own = Read(root);
         if (own is null || !IsOlder(own)) return null;
 
-        return $"{Name} is not used: its \"asOf\" is {own.AsOf}, "
+        return $"{Name} is not used: its \"asOf\" date is {own.AsOf}, "
             + $"and Quorum's built-in list is newer ({KnownVersions.Default.AsOf}); update or delete the file";
     }
 
@@ -41,7 +41,7 @@ public static class KnownVersionsFile
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new StageException(
-                $"{Name} cannot be used: {LockFile.Why(error)}", $"correct it, or git checkout -- {Name}", error);
+                $"{Name} cannot be used: {LockFile.Why(error)}", $"correct it, or restore it with git checkout -- {Name}", error);
         }
     }
 }

@@ -32,7 +32,8 @@ internal static class LockFile
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new StageException(
-                $"{name} cannot be used: {Why(error)}", $"git checkout -- {name}, or delete it and run {Advice.To(pin)}", error);
+                $"{name} cannot be used: {Why(error)}",
+                $"restore the file with git checkout -- {name}, or delete it and run {Advice.To(pin)}", error);
         }
     }
 

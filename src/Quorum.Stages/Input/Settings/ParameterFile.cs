@@ -54,7 +54,7 @@ public sealed record ParameterFile(string Name, string Text)
         var option = InfraOptions.NearestKey(key);
         var parameter = build.NearestParameter(key);
         var isOption = option is not null && (parameter is null || option.Equals(key, StringComparison.OrdinalIgnoreCase));
-        if (isOption) return $$"""write it as "{{InfraOptions.Parameter}}": { "{{option}}": … }""";
+        if (isOption) return $$"""this is an infrastructure option, so write it as "{{InfraOptions.Parameter}}": { "{{option}}": … }""";
 
         return parameter is null ? $"{Advice.Help} lists the parameters" : $"did you mean {parameter}?";
     }

@@ -63,7 +63,8 @@ internal static class SettingsValidator
         ? new(
             "DeployAccount",
             LocalAccount,
-            $"expected the account to deploy into ({LocalAccount} is the embedded AWS); set it in {ParameterFile.NameOf(settings.Profile)}")
+            $"expected the account to deploy into ({LocalAccount} is the account ID of the embedded AWS); "
+                + $"set it in {ParameterFile.NameOf(settings.Profile)}")
         : null;
 
     private static InputProblem? Security(QuorumSettings settings) => settings is { Cloud: CloudKind.Aws, Security: "off" }
