@@ -42,12 +42,12 @@ public static class SnapshotChecksums
 
             await reader.DeleteSnapshotAsync(taken.Repository, taken.Snapshot, cancellation);
             throw new StageException(
-                $"Index {index} was written to during the snapshot, so its checksum is wrong. "
+                $"Index {index} was written to during the snapshot, so its checksum may not match the saved data. "
                     + "The snapshot was deleted.",
                 $"stop the writers and run again, or take a snapshot without checksums: {Advice.Snapshot}");
         }
 
-        var unconfirmed = deleted is [] ? "" : $"; deleted during the snapshot, and not checked again: {Words.List(deleted)}";
+        var unconfirmed = deleted is [] ? "" : $"; deleted during the snapshot, so their checksums are unconfirmed: {Words.List(deleted)}";
         return (taken, $"{noted.Count} of {counts.Count} indices{unconfirmed}");
 
         async Task<string?> ReadAsync(string index)

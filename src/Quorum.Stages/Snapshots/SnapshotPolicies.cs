@@ -11,7 +11,10 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
 {
     private const int FrequentDays = 2, MostNightlyDays = 35;
 
-    /// <summary>A schedule that never fires. A retired policy uses it to stop taking snapshots but still delete expired ones.</summary>
+    /// <summary>
+    /// A schedule that never fires. An obsolete policy gets it, so that the policy takes no more snapshots but still deletes its expired
+    /// ones.
+    /// </summary>
     private const string Never = "0 0 0 1 1 ? 2099";
 
     private static readonly string[] Kinds = ["frequent", "nightly", "monthly"];

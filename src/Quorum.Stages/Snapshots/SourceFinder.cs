@@ -59,7 +59,8 @@ internal sealed class SourceFinder(CommandRun run, string option)
             + (IsOwn(folder.Key) ? ", by this cluster" : ""));
         var choices = folders.OrderBy(folder => IsOwn(folder.Key)).Select(folder => Choice(folder.Key));
         throw new StageException(
-            $"Nothing was changed: {bucket.Name} has the backups of {folders.Count} clusters named {cluster}:{string.Concat(lines)}",
+            $"Nothing was changed: {bucket.Name} has the backups of {folders.Count} clusters named {cluster}, "
+                + $"and you must choose one:{string.Concat(lines)}",
             Remedy.Join(choices));
 
         bool IsOwn(string folder) => folder == own;

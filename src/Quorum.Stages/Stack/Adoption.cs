@@ -53,7 +53,8 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         return new(
             "A stack update was interrupted while it was creating these resources, "
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",
-            $"check each resource in AWS, and delete duplicate or incomplete ones; a volume may hold data: {Advice.Docs("runner-died")}\n"
+            $"check each resource in AWS, and delete duplicate or incomplete ones "
+                + $"(before you delete a volume, check whether it holds data): {Advice.Docs("runner-died")}\n"
                 + $"if Quorum cannot look a resource up, and you have checked that none was left outside the stack: {forget}");
     }
 }

@@ -15,7 +15,7 @@ namespace Quorum.Stack;
 /// </summary>
 internal sealed class ClusterStack : IDisposable
 {
-    /// <summary>The number of recorded Pulumi runs that fit into a standard SSM parameter.</summary>
+    /// <summary>How many unfinished Pulumi commands are remembered in SSM. More would not fit into a standard parameter.</summary>
     private const int MostRuns = 6;
 
     private static readonly FactKey Export = new(Topic.Stack, nameof(StackState));

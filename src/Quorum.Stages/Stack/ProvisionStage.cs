@@ -38,7 +38,7 @@ public sealed class ProvisionStage(
     /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster first uses it. Null skips this check.</summary>
     internal AccountFit? Fit { get; init; }
 
-    /// <summary>Finds the volumes that were retired from their slots. Null if EC2 is not queried.</summary>
+    /// <summary>Finds the volumes that Quorum has tagged as no longer used by their slots. Null if EC2 is not queried.</summary>
     internal ReplacedVolumes? Replaced { get; init; }
 
     /// <summary>Finds slot volumes that exist in the account but not in the stack. Null if EC2 is not queried.</summary>

@@ -96,9 +96,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         }
 
         throw new StageException(
-            "No restored volume was added to the stack. Quorum cannot confirm that the other nodes have a master and every primary shard, "
-                + $"so data written after this EBS snapshot may be lost:{lines}",
-            $"if the other slots can be recovered, recover them first: {Advice.Status}\n"
+            "No restored volume was added to the stack, because using one could lose data. "
+                + "Quorum cannot confirm that the other nodes have a master and every primary shard, "
+                + $"so the cluster might accept the volume's outdated shards. "
+                + $"If you continue, data written after this EBS snapshot may be lost:{lines}",
+            $"if the other slots can be recovered, recover them first; to see what they need, run {Advice.Status}\n"
                 + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");
     }
 

@@ -38,7 +38,7 @@ internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 
         var where = home is null ? "is somewhere else" : $"was in the {home}";
         throw _place.Misplaced(
-            $"The cluster {_place.Cluster} exists, with {evidence}, but is not in the {_place.Home}. The cluster's state {where}.");
+            $"The cluster {_place.Cluster} exists, with {evidence}, but is not in the {_place.Home}. The cluster's Pulumi state {where}.");
     }
 
     // ECS continues to list a deleted cluster for a while, so check for services and instances instead of the name.

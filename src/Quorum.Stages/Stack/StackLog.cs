@@ -51,7 +51,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
-        return $"a release of Quorum before 1.3.0 has deployed since the last run and reverted the stack. This affects {resources}. "
+        return $"a release of Quorum before 1.3.0 has deployed since the last run and reverted the stack "
+            + $"to that release's definition. This affects {resources}. "
             + $"Whoever used that release must pull this commit, or run {Advice.To("Update")}";
     }
 

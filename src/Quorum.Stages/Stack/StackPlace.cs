@@ -30,7 +30,7 @@ internal sealed class StackPlace(QuorumSettings settings)
     public void RequireSameHome(StackHome? known)
     {
         if (known?.MayBe(Home) == false)
-            throw Misplaced($"The cluster {Cluster} has its state in the {known}, not in the {Home}.");
+            throw Misplaced($"The cluster {Cluster} has its state in the {known}, not in the {Home}, which these settings select.");
     }
 
     public WrongStackException Misplaced(string message) => new(

@@ -31,8 +31,8 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
             "ssm:GetParameter",
             () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
 
-        // If the parameter is missing or invalid, StackGuard checks only the account's resources, and Quorum does not recognize any stack
-        // lock as its own.
+        // Treat a missing or invalid parameter as empty. StackGuard then relies on the account's resources alone to detect a second stack,
+        // and Quorum removes no stack lock automatically.
         return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 

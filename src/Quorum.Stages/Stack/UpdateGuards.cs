@@ -7,7 +7,9 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Stack;
 
-/// <summary>The update guards that need no AWS account. ProvisionInfra, its dry run, Plan and <c>Plan --since</c> all run them.</summary>
+/// <summary>
+/// The safety checks of a stack update that need no AWS account. ProvisionInfra, its dry run, Plan and <c>Plan --since</c> all run them.
+/// </summary>
 internal static class UpdateGuards
 {
     /// <summary>

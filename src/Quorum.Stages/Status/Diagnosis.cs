@@ -44,7 +44,7 @@ internal static class Diagnosis
     {
         if (!seen.IsBeingChanged) return null;
 
-        var why = "another run holds the cluster's lock, which expires if that run has died";
+        var why = "another run holds the cluster's lock; if that run has died, the lock expires by itself";
         return new("being-changed", "a change is under way", why, WaitAndCheck, "runner-died");
     }
 
@@ -183,7 +183,7 @@ internal static class Diagnosis
         if (seen.Uuid is not null) return null;
 
         Remedy remedy =
-            $"check whether the nodes find each other with {Advice.Logs}; if they do, this machine cannot reach them";
+            $"check whether the nodes find each other with {Advice.Logs}; if they do, the problem is that this machine cannot reach them";
         return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
     }
 
@@ -226,7 +226,7 @@ internal static class Diagnosis
         }
 
         if (full.TrueForAll(slot => slot.IsGrowing))
-            return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet", WaitAndCheck, "disk-full");
+            return new("disk-growing", what, $"the disk of {Names(full)} has not grown yet to its new size", WaitAndCheck, "disk-full");
 
         var why = $"too little disk space is left on {Names(full)}";
         var setting = first.SizedBy is null ? "VolumeSize" : $"VolumeSize of the group {first.SizedBy}";
@@ -239,7 +239,7 @@ internal static class Diagnosis
         if (seen.Cramped is not { } cramped) return null;
 
         var what = seen.Unassigned is []
-            ? $"a roll cannot continue, because shard copies of {cramped.Index} could not be allocated again after a restart"
+            ? $"a roll cannot continue, because shard copies of {cramped.Index} would not be allocated again after a restart"
             : $"shard copies of {cramped.Index} cannot be allocated to any node";
         Remedy remedy = $"{PlacementRules.HowToFree(cramped)}, then run {Advice.Status}";
         return new("cramped", what, cramped.Why, remedy, "stuck-roll") { IsLasting = seen.Unassigned is not [] };
@@ -304,7 +304,7 @@ internal static class Diagnosis
         if (seen.WithPreviousCa is []) return null;
 
         var what = $"a previous CA is still trusted by {Listed(seen.WithPreviousCa)}";
-        var why = "a node reads the CAs only when it starts";
+        var why = "a node reads the CAs only when it starts, and these nodes have not restarted since the previous CA was removed";
         return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
     }
 

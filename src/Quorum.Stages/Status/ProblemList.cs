@@ -18,7 +18,9 @@ internal static class ProblemList
     /// <summary>The problems that are reported regardless of which slots are missing from the cluster.</summary>
     private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
-    /// <summary>The problems of a single slot, which are reported whenever the node list was read completely.</summary>
+    /// <summary>
+    /// The problems that concern a single slot. They are reported whenever Elasticsearch has returned a complete node list.
+    /// </summary>
     private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
 
     /// <param name="works">The unfinished commands, newest first.</param>

@@ -19,15 +19,15 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     public static Remedy FinishIt =>
         $"to finish the change, run {Advice.Deploy}; to undo the change instead, revert the slot settings before you deploy";
 
-    public const string Unfit = "Nothing was changed, because the cluster cannot take this shape";
+    public const string Unfit = "Nothing was changed, because the cluster cannot switch to the slots and roles in the settings";
 
     private const string Unread = "The cluster's state could not be read";
     private const string Permissions = "ecs:Describe*, ecs:List*, ssm:GetParameter";
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the slots that the cluster should have, and the slots to drain. A slot whose zone will have no subnet is not drained.
-    /// <see cref="SlotGuard"/> checks its removal instead.
+    /// Returns the slots that the cluster should have, and the slots to drain. If the stack update removes a zone's subnet, that zone's
+    /// slots cannot keep running to be drained. <see cref="SlotGuard"/> checks instead that deleting them is safe.
     /// </summary>
     public Shape To(Goal declared)
     {

@@ -108,7 +108,7 @@ internal static class SlotLinks
         Refresh(slots), Page);
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
-        "no-volume", $"no volume for {Names(slots)}", "no volume has the slot's tag: the volume was retired, deleted or untagged",
+        "no-volume", $"no volume for {Names(slots)}", "no volume has the slot's tag: the volume was deleted, or its tag was removed",
         Advice.ProvisionInfra, Page);
 
     private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms seen)
@@ -159,7 +159,7 @@ internal static class SlotLinks
     {
         var machine = slots[0].Machine!;
         var state = machine.IsRegistered ? "its agent has lost its connection" : $"has not registered in {Words.Span(machine.Age)}";
-        var why = $"{machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
+        var why = $"instance {machine.Instance} runs, but {state}, so ECS can neither start nor stop a task there";
         Remedy remedy = $"if the agent stays disconnected for more than a minute, run {Refresh(slots)}";
         return new("agent-silent", $"the ECS agent of {Names(slots)} is not connected", why, remedy, Page);
     }

@@ -102,7 +102,7 @@ public static class StatusView
         if (status.Move is { } move)
         {
             // These lines have no arrow, because giving up is a choice and not the next step.
-            lines.Add($"move under way: {move}; writes are refused until the last round");
+            lines.Add($"move under way: {move}; writes are refused until the last round of copying has finished");
             lines.Add($"  to abandon the move: {OpenMove.Deleting([])}");
             lines.Add($"  to use the data copied so far: {OpenMove.Keeping([])}");
         }
@@ -126,7 +126,7 @@ public static class StatusView
         {
             var more = missing.Count > ShardsShown ? $" and {missing.Count - ShardsShown} more" : "";
             var shards = string.Join(", ", missing.Take(ShardsShown)) + more;
-            yield return console.Message($"without a primary: {shards}: see {Advice.Docs("red")}", Color.Red);
+            yield return console.Message($"shards without a primary: {shards}: see {Advice.Docs("red")}", Color.Red);
         }
         var alarms = status.Alarms.Take(AlarmsShown).ToList();
         if (status.Alarms.Count > AlarmsShown) alarms.Add($"{status.Alarms.Count - AlarmsShown} more: {Advice.Docs("alarms")}");

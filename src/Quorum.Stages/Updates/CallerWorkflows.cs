@@ -25,7 +25,8 @@ internal sealed partial class CallerWorkflows
     }
 
     /// <summary>
-    /// True to add the condition that lets PRODUCTION_BY_HAND require a manual start to each production job that lacks it.
+    /// True to add a condition to each production job that lacks it. The condition makes the job wait for a manual start when the variable
+    /// PRODUCTION_BY_HAND is true.
     /// </summary>
     public bool AddsGate { get; init; }
 
@@ -124,7 +125,8 @@ internal sealed partial class CallerWorkflows
         if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
         {
             Warnings.Add(
-                $"GitHub does not run {file}, and {RootWorkflowsFolder} already has a similar workflow. Delete or move the unused file.");
+                $"GitHub does not run {file}, because it is in a subfolder. "
+                    + $"It was not moved, because {RootWorkflowsFolder} already has a similar workflow. Delete or move the unused file.");
             return null;
         }
 

@@ -52,7 +52,8 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (!File.Exists(PackagesLock))
         {
             throw new StageException(
-                "This build runs on Quorum's sources, not on its packages.", "to update a clone of Quorum, run git pull");
+                "Update works only in a repository that uses Quorum's packages. This build runs on Quorum's sources, not on its packages.",
+                "to update a clone of Quorum, run git pull");
         }
 
         var next = TemplateLock.Read(PackagesLock);

@@ -99,7 +99,7 @@ public static class VerifyChecks
                     ],
                     "each slot has room for its task"))),
         new("instance-profiles", Slots,
-            $"Run {Advice.ProvisionInfra}, then replace the instance",
+            $"Run {Advice.ProvisionInfra}, then replace the instance of each listed slot",
             facts => facts.Machines.Judge(machines => Of(
                 [
                     .. Missing(facts, machines).Select(slot => $"{slot.Name} has no running instance"),
@@ -135,7 +135,8 @@ public static class VerifyChecks
                     ? "the security groups allow only the inbound traffic that the stack declares"
                     : $"others have added {Words.Count(rules.Harmless, "rule")}, none open to the internet or on the transport port"))),
         new("bastion", Network,
-            "Terminate the bastion if it hangs, and Auto Scaling will replace it. The Connect target and ClusterAccess = ssm need it",
+            "Terminate the bastion if it hangs, and Auto Scaling will replace it. "
+                + "The Connect target and ClusterAccess = ssm need the bastion",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch
             {
                 ("Online", _) => Pass($"{bastion.InstanceId} is Online"),
@@ -143,7 +144,7 @@ public static class VerifyChecks
                 _ => Skip($"{bastion.InstanceId} is {bastion.PingStatus}; ClusterAccess = direct needs no bastion"),
             })),
         new("service-linked-role", Account,
-            "aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
+            "To create the service-linked role of ECS, run aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
             facts => facts.Slots.Count(slot => slot.NeedsMemory > 0) is > 0 and var running
                 ? Pass($"ECS runs {running} services with this role")
                 : Skip("no service runs yet; ECS creates this role with the first service, and the deploy role allows that")),
@@ -162,7 +163,8 @@ public static class VerifyChecks
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
         new("backup-bucket", Cluster,
-            $"Turn on the bucket's versioning, and add artifacts/{BackupCheck.BucketPolicyFile} to its policy ({Advice.Docs("backups")})",
+            $"Turn on the bucket's versioning, "
+                + $"and add the statements in artifacts/{BackupCheck.BucketPolicyFile} to its policy ({Advice.Docs("backups")})",
             facts => facts.BackupBucket.Judge(Pass)),
         new("alarm-mails", Cluster,
             AlarmAudience.Remedy.ToString(),

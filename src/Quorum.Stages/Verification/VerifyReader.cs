@@ -60,7 +60,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             Volumes = await TryAsync(() => VolumesAsync(cancellation)),
             Routes = machines.Value is { } found
                 ? await TryAsync(() => RoutesAsync(found, cancellation))
-                : new Skipped("no instance could be read"),
+                : new Skipped("the instances could not be listed, so their subnets are unknown"),
             Bastion = await TryAsync(() => BastionAsync(cancellation)),
             Upgrade = Upgrade(running),
             Repositories = write ? await RepositoriesAsync(client, cancellation) : new Skipped("a dry run writes no test file"),
@@ -132,7 +132,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
             {
                 Image = image?.Split('@') is [_, var digest]
                     ? await TryAsync(() => role.ImageAsync(settings.RepositoryName, digest, image, cancellation))
-                    : new Skipped($"no image is known yet: {Advice.To("BuildImage PushToEcr")}"),
+                    : new Skipped($"no image is known yet; to build and push one, run {Advice.To("BuildImage PushToEcr")}"),
                 Secrets = secrets.Any()
                     ? await TryAsync(() => role.SecretsAsync([.. secrets], cancellation))
                     : new Skipped("no slot has a task definition yet, so there are no secrets to check"),

@@ -4,7 +4,7 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>The document count and checksum of a restored index, and the result of comparing them with the original.</summary>
-/// <param name="Against">Null when there was nothing to compare with.</param>
+/// <param name="Against">Describes what the restored index was compared with. Null if no original was available.</param>
 public sealed record RestoreProof(string Index, IndexDigest Digest, string? Against, bool Same)
 {
     /// <summary>

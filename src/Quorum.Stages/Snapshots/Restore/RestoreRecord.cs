@@ -69,7 +69,7 @@ internal sealed record RestoreRecord(
     public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
         SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
-    /// <summary>Returns true if a feature's index was lost again after this restore had recovered it.</summary>
+    /// <summary>Returns true if a system index of an Elasticsearch feature was lost again after this restore had recovered it.</summary>
     /// <param name="recorded">This record's snapshot.</param>
     public bool IsLostAgain(
         string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)

@@ -88,7 +88,7 @@ public static partial class RestoreSelection
         // If no shard of an index was saved, the snapshot lists the index only under its failures.
         var failed = snapshot with { Indices = [.. snapshot.Failures.Select(failure => failure.Index).Distinct()] };
         var partial = Indices(failed, request).Select(index => index.Name).ToList();
-        if (partial.Count > 0) yield return $"the snapshot lacks shards of {Listed(partial)}";
+        if (partial.Count > 0) yield return $"the snapshot lacks shards of {Listed(partial)}, because saving those shards failed";
     }
 
     public static IEnumerable<RestoredIndex> Indices(SnapshotContent snapshot, RestoreRequest request) =>

@@ -44,7 +44,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var lost = (worked ?? []).Except(working.Select(key => key.Id));
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
-        Warn("these API keys were revived by the restore, so Quorum has invalidated them", revoked.Select(NameOf));
+        Warn("these API keys were revived by the restore, so Quorum has invalidated them again", revoked.Select(NameOf));
         Warn(
             "these API keys were restored and are valid; invalidate any that were revoked after the snapshot",
             revived.Except(revoked).Select(NameOf));
@@ -59,7 +59,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
 
     /// <summary>
     /// Returns the restored API keys to invalidate: keys that were listed as invalidated before the restore, and keys owned by users that
-    /// Quorum manages. Quorum may have retired those users since the snapshot.
+    /// Quorum manages, because Quorum may have revoked those users' access since the snapshot.
     /// </summary>
     private async Task<List<ApiKeyInfo>> KnownRevokedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {

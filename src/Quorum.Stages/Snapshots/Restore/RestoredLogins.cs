@@ -10,7 +10,7 @@ namespace Quorum.Snapshots.Restore;
 
 /// <summary>
 /// Makes the logins in SSM work again after a restore of the security feature, which reverts all users and passwords, including the
-/// superuser's. Also deletes the Quorum users that were retired after the snapshot.
+/// superuser's. Also deletes restored users that Quorum had taken out of use after the snapshot.
 /// </summary>
 internal sealed class RestoredLogins(
     SecretStore store,
@@ -96,7 +96,7 @@ internal sealed class RestoredLogins(
 
         throw new StageException(
             "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
-            $"{StoreIt}\nif that password is lost, store a new password instead. "
+            $"{StoreIt}\nif that password is lost, store a new password in that parameter instead. "
                 + $"To create one, run this on a node: elasticsearch-reset-password -u elastic");
     }
 

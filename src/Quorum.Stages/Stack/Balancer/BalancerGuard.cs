@@ -58,7 +58,8 @@ internal static class BalancerGuard
 
         if (ServiceIn(stack) is { } service)
             throw new StageException(
-                $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. All clients would be cut off.",
+                $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. "
+                    + $"The update would fail after deleting the listener. All clients would be cut off.",
                 $"undo the change to the load balancer's subnets, in the settings or in the account, then {Advice.Again}\n"
                     + "to replace the load balancer, first delete the VPC endpoints, "
                     + "and deploy the previous settings without \"endpointPrincipals\"");
@@ -67,7 +68,7 @@ internal static class BalancerGuard
 
         throw new StageException(
             $"{Stopped}, which usually means that its subnets differ from the settings. "
-                + "No client could connect until the new load balancer is running.",
+                + "No client would be able to connect until the new load balancer is running.",
             $"if you intend to replace it: {consent.Allowing([Name])}");
     }
 }

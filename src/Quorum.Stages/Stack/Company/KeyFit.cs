@@ -42,7 +42,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
         if (problems.Count == 0) return [];
 
         var statementByLine = KeyPermissions.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
-        problems.Add($"this key policy has everything that the cluster needs:{Environment.NewLine}  {statementByLine}");
+        problems.Add($"the following key policy has everything that the cluster needs:{Environment.NewLine}  {statementByLine}");
         return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add these statements to its policy", Name)];
     }
 
@@ -96,7 +96,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
     private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
         policy.Lacks(needed, caller, logGroup) is [_, ..] actions
-            ? [$"{refusal}: the key policy lacks {Words.List(actions)} from the statement {needed.Because}"]
+            ? [$"{refusal}: the key policy lacks {Words.List(actions)} from the required statement {needed.Because}"]
             : [];
 
     private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)

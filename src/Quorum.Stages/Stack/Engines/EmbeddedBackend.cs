@@ -39,7 +39,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
         return new(saved.Graph with { Resources = [.. resources.Values] }, pending);
     }
 
-    /// <param name="succeeded">Null if the call has not been sent yet.</param>
+    /// <param name="succeeded">Whether the resource operation succeeded, or null if it has not been sent yet.</param>
     public void Note(PendingOperation operation, bool? succeeded) => File.AppendAllText(_journal, TextOf(new(operation, succeeded)));
 
     public Task SaveAsync(StackState state) => SaveAsync(new(JsonSerializer.Serialize(state.Graph, Indented), null), state.Pending);

@@ -15,7 +15,7 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
     public static Remedy WithoutPassphrase => Remedy.Join(
     [
         $"set \"secretsProvider\": \"awskms://…\" in InfraOptions to encrypt the stack with a KMS key, "
-        + $"because the workflows pass no passphrase: {Advice.Docs("workflows")}",
+        + $"because the GitHub workflows pass no passphrase to Pulumi: {Advice.Docs("workflows")}",
         "or, on your own machine, set PULUMI_CONFIG_PASSPHRASE (it may be empty)",
     ]);
 

@@ -47,7 +47,8 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                 new InputProblem(
                     "DeleteData",
                     string.Join('+', named),
-                    $"of the master nodes' volumes, specify all of {string.Join(", ", masters)}, or fewer than half of them. With only "
+                    $"delete either all of the master nodes' volumes ({string.Join(", ", masters)}), "
+                        + $"or fewer than half of them. With only "
                         + $"{string.Join(" and ", left.Select(resource => resource.Name))} left, "
                         + "the cluster could never elect a master again"),
             ]);

@@ -8,18 +8,19 @@ using static Quorum.Clients.Aws.TaggedInstances;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Retires a slot's volume by replacing its slot tag with <see cref="Tag"/>. The volume is never deleted. The next stack update removes it
-/// from the state and creates a new volume.
+/// Takes a volume out of use by replacing its slot tag with <see cref="Tag"/>. The volume is never deleted. The next stack update removes
+/// it from the state and creates a new volume for the slot.
 /// </summary>
 internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings)
 {
-    /// <summary>The tag that marks a retired volume. Its value is the slot name.</summary>
+    /// <summary>The tag that marks a volume that its slot must no longer use. Its value is the slot name.</summary>
     public const string Tag = "quorum:former-slot";
 
     private const string Permission = "ec2:DescribeVolumes";
 
     /// <summary>
-    /// Marks a volume as retired. The new tag is added before the slot tag is removed, so the volume always has at least one of them.
+    /// Tags a volume as no longer used by its slot. The new tag is added before the slot tag is removed, so the volume always has at least
+    /// one of the two tags.
     /// </summary>
     public async Task MarkAsync(string volume, string slot, CancellationToken cancellation)
     {
@@ -31,7 +32,8 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     }
 
     /// <summary>
-    /// Returns the retired volumes that are still in the stack. If they stayed there, an update would restore their slot tag.
+    /// Returns the volumes that are tagged as no longer used, but are still in the stack. If they stayed there, an update would restore
+    /// their slot tag.
     /// </summary>
     public async Task<IReadOnlyList<GraphResource>> InAsync(ResourceGraph stack, CancellationToken cancellation)
     {
@@ -41,7 +43,7 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
         return [.. slots.Select(slot => stack.Named(DriftGuard.VolumeOf(slot))).OfType<GraphResource>()];
     }
 
-    /// <summary>Returns the slots whose volume is retired and that have no new volume yet.</summary>
+    /// <summary>Returns the slots that have no new volume yet, after Quorum tagged their old volume as no longer used.</summary>
     private async Task<List<string>> SlotsWithoutAsync(CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest { Filters = [new($"tag:{ClusterTag}", [settings.ClusterName]), new("tag-key", [Tag])] };

@@ -124,7 +124,7 @@ public sealed record SlotChange(
     {
         if (Wanted.NodeGroups.Length > 0)
             return $"set NodeGroups.{group}.VolumeSize to {size}, "
-                + $"or rename the group to get smaller volumes: its data then moves to new slots";
+                + $"or rename the group to get smaller volumes (Quorum then creates new slots and moves the data to them)";
 
         if (group == NodeGroup.Master) return $"set \"masterVolumeSize\": {size} in InfraOptions and run the command again";
 

@@ -118,8 +118,8 @@ public static class SlotKeeping
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // A slot cannot be kept if its zone will have no subnet, which can happen in an existing VPC. The plan then deletes the slot, and
-    // DriftGuard refuses that plan.
+    // A slot cannot be kept if the new settings leave its zone without a subnet, which can happen in a VPC that Quorum did not create. The
+    // plan would then delete the slot, so the check for destructive changes refuses the plan.
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item

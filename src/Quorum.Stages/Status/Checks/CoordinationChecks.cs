@@ -53,7 +53,7 @@ internal static class CoordinationChecks
             (seen, _) => seen.PendingTasks.Judge(tasks => Of(
                 [
                     .. tasks.Where(task => task.InQueue > MaxPendingTask)
-                        .Select(task => $"{task.Source} has been queued for {task.InQueue.TotalSeconds:0} s"),
+                        .Select(task => $"the cluster task {task.Source} has been queued for {task.InQueue.TotalSeconds:0} s"),
                 ],
                 $"nothing in the queue is older than {MaxPendingTask.TotalSeconds:0} s"))),
     ];

@@ -27,7 +27,7 @@ internal static class HostChecks
     public static SmokeCheck[] All =>
     [
         new("memory-locked",
-            "bootstrap.memory_lock needs the ulimit memlock -1:-1 in the task definition (key ulimits)",
+            "Set the ulimit memlock -1:-1 in the task definition (key ulimits); bootstrap.memory_lock needs it to lock the memory",
             (seen, _) => seen.Nodes.Judge(MemoryLocked)) { Settles = seen => seen.Nodes.Error is not null },
         new("max-map-count",
             "The slot's user data should set vm.max_map_count=1048576 before the ECS agent starts. Read the output of "
@@ -117,9 +117,9 @@ internal static class HostChecks
         if (known.Count == 0) return Skip("no node reported its time");
         var middle = known[known.Count / 2].Clock;
         var problems = known.Where(node => (node.Clock - middle).Duration() > SkewBetweenNodes)
-            .Select(node => $"{node.Name} is {Off(node.Clock - middle)} the others")
+            .Select(node => $"the clock of {node.Name} is {Off(node.Clock - middle)} the others")
             .ToList();
-        if ((middle - now).Duration() > SkewToUs) problems.Add($"the nodes are {Off(middle - now)} this machine");
+        if ((middle - now).Duration() > SkewToUs) problems.Add($"the clocks of the nodes are {Off(middle - now)} this machine");
         var apart = (known[^1].Clock - known[0].Clock).TotalSeconds;
         return Of(problems, string.Create(CultureInfo.InvariantCulture, $"the clocks of {known.Count} nodes agree within {apart:0.#} s"));
 
@@ -161,7 +161,7 @@ internal static class HostChecks
     {
         var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
         return seen.Certificates.Error is not null && isANodeAway
-            ? Skip("not every node responds")
+            ? Skip("the certificates cannot be listed, because not every node responds")
             : seen.Certificates.Judge(certificates => Expiry(certificates, seen.At));
     }
 }

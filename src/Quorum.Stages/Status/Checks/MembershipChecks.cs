@@ -103,7 +103,7 @@ internal static class MembershipChecks
             }
         }
         var digests = tasks.Select(task => task.Digest).Distinct().ToList();
-        if (expected.ImageDigest is null && digests.Count > 1) problems.Add($"slots run {digests.Count} different digests");
+        if (expected.ImageDigest is null && digests.Count > 1) problems.Add($"slots run {digests.Count} different digests of the image");
         return Of(problems, $"all tasks run {(digests.Count == 1 ? digests[0] : expected.ImageDigest)}");
     }
 

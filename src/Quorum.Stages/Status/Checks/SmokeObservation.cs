@@ -195,7 +195,7 @@ public sealed record SmokeObservation
     {
         try
         {
-            return new(await read, NotRead: "this Elasticsearch does not have the feature");
+            return new(await read, NotRead: "this Elasticsearch does not have the feature that the check needs");
         }
         // Let a 401 propagate, because a wrong password is not a problem of the cluster's health.
         catch (ElasticsearchException e) when (e.Status != HttpStatusCode.Unauthorized)
