@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Policies;
 
@@ -14,6 +13,9 @@ public sealed class SecurityDocumentTests
     internal static readonly string Docs = Path.Combine(Repository(), "docs");
 
     private static readonly string Document = Path.Combine(Docs, "reference", "permissions.md");
+
+    /// <summary>The text of the column "why". Each line has the form <c>Sid: one sentence</c>.</summary>
+    private static readonly string ReasonsFile = Path.Combine(Repository(), "tests", "Infra.Tests", "Data", "permission-reasons.txt");
 
     [Fact]
     public async Task Rights_OfEveryRole_StandInTheDocumentWithTheirReason()
@@ -47,7 +49,7 @@ public sealed class SecurityDocumentTests
 
     private static IEnumerable<string> Rows(IReadOnlyList<JsonElement> statements)
     {
-        var reasons = statements.Select(statement => statement.GetProperty("Sid").GetString()!).ToHashSet();
+        var reasons = File.ReadLines(ReasonsFile).Select(line => line.Split(": ", 2)).ToDictionary(parts => parts[0], parts => parts[^1]);
         foreach (var statement in statements)
         {
             var actions = RolePolicies.Texts(statement, "Action");
@@ -90,12 +92,11 @@ public sealed class SecurityDocumentTests
             ? $"{key.Name} {(values == "`true`" ? "absent" : "given")}"
             : $"{key.Name} = {values}{(test.Name.EndsWith("IfExists", StringComparison.Ordinal) ? " if given" : "")}");
 
-    // TheInstanceJoinsItsCluster → the instance joins its cluster. A number that only makes a repeated reason unique goes.
-    private static string Sentence(string reason, HashSet<string> reasons)
-    {
-        var plain = reason.TrimEnd([.. "0123456789"]);
-        return Regex.Replace(reasons.Contains(plain) ? plain : reason, "([A-Z])", " $1").Trim().ToLowerInvariant();
-    }
+    // A policy appends a number to a repeated Sid. The numbered statements share the reason of the first one.
+    private static string Sentence(string sid, Dictionary<string, string> reasons) =>
+        reasons.GetValueOrDefault(sid)
+        ?? reasons.GetValueOrDefault(sid.TrimEnd([.. "0123456789"]))
+        ?? throw new InvalidOperationException($"The IAM statement {sid} has no reason. Add '{sid}: one sentence' to {ReasonsFile}.");
 
     private static string Repository()
     {
