@@ -29,7 +29,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
                 "grant the login the index privileges view_index_metadata and monitor"),
             .. Each(
                 silent,
-                "one of its shards reports no statistics on the old cluster",
+                "one of its shards reports no statistics on the old cluster, so its copy cannot be verified",
                 "make the index green on the old cluster, and grant the login the index privilege monitor"),
             .. Each(unsaved, "it exists on the old cluster, but is missing from this snapshot", "take a snapshot that includes it"),
             .. Each(

@@ -34,7 +34,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
 
     /// <summary>
-    /// True if the original was read-only before the old cluster's writers were stopped. The copy then keeps its write block.
+    /// True if the old cluster's index was read-only before its writers were stopped for the move. The copied index then stays read-only.
     /// </summary>
     public bool StaysReadOnly { get; init; }
 

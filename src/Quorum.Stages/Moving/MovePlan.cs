@@ -20,7 +20,7 @@ internal sealed record MovePlan(
 
     /// <summary>
     /// The old cluster's state, or null if the user did not specify its address. The state is read from the running cluster, because the
-    /// settings, mappings and aliases in a snapshot cannot be inspected.
+    /// snapshot API does not return an index's settings, mappings or aliases.
     /// </summary>
     public OldState? Old { get; init; }
 
@@ -102,8 +102,8 @@ internal sealed record MovePlan(
             : null;
 
     /// <summary>
-    /// Returns whether this round can skip restoring the index. Without the old cluster's address, the last round restores every index,
-    /// because that is the only way to get the aliases and lifecycle policies.
+    /// Returns whether this round can skip restoring the index. If Quorum cannot query the old cluster, the last round skips no index,
+    /// because a restore is then the only way to get an index's aliases and lifecycle policy.
     /// </summary>
     private bool IsKept(string index)
     {
@@ -115,8 +115,8 @@ internal sealed record MovePlan(
 
     /// <summary>
     /// Returns whether the copy has the same documents as the original. Equal sequence numbers are not enough, because a snapshot taken
-    /// during indexing can contain the last write but miss an earlier write. The next snapshot is then larger, so the index's size in the
-    /// two snapshots is compared too.
+    /// during indexing can contain the last write but miss an earlier write. A later snapshot that has the missed write is larger, so the
+    /// index must also have the same size in this round's snapshot as in the snapshot that it was copied from.
     /// </summary>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;

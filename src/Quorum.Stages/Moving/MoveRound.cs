@@ -18,7 +18,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private const string Name = "MoveIn";
 
     /// <summary>
-    /// The prefix of the progress marker that a migration's last round saves just before it makes the indices writable. The rest of the
+    /// The prefix of the progress marker that the last round of a move saves just before it makes the indices writable. The rest of the
     /// marker is the number of indices.
     /// </summary>
     private const string Release = "release ";
@@ -94,7 +94,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
             var stopsThisRound = request.IsLast || findings.Obstacles.Count > 0;
             var headline = stopsThisRound
                 ? "Nothing was restored, because the following cannot be moved:"
-                : "These problems would stop the last round:";
+                : "These problems would stop the last round (--move-last) of the move:";
             throw MoveRefusedException.For(headline, obstacles, plan);
         }
 
@@ -105,7 +105,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         findings.Shortfalls.ForEach(Warn);
         foreach (var same in findings.OfTheLastRound.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
-            Warn($"{RestoreSelection.Listed(same)} will stop the last round: {same.Key}; to see the fix, run with --dry-run");
+            Warn($"a problem with {RestoreSelection.Listed(same)} will stop the last round: {same.Key}; "
+                + "to see the fix, run with --dry-run");
         return (plan, findings);
     }
 
@@ -157,8 +158,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
             $"for another round, take a new snapshot on the old cluster, then run {next}\n"
-                + $"the indices refuse writes until the last round: once --dry-run passes, stop the writers, take a snapshot, "
-                + $"then run {last}");
+                + $"the indices refuse writes until the last round; when a --dry-run finds no problem, "
+                + $"stop the writers of the old cluster, take a snapshot, then run {last}");
     }
 
     private async Task<StageOutcome> FinishMoveAsync(

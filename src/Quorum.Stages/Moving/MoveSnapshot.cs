@@ -29,7 +29,7 @@ internal static class MoveSnapshot
         var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
         RequireEachPattern(chosen, request);
 
-        // Without the old cluster's list of indices, only a comparison with the other snapshots can show that indices are missing.
+        // Quorum cannot query the old cluster for its indices here, so it checks whether older snapshots have indices that this one lacks.
         if (request is { Snapshot: null, OldCluster: null }) RequireComplete(chosen, finished, request);
         return chosen;
     }

@@ -108,8 +108,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Records on each copied index whether its original has stopped being read-only. A resumed run needs this information on the copy,
-    /// because it makes the copies writable without comparing them with their originals again.
+    /// Updates the marker setting of each copied index whose original is no longer read-only. A resumed run decides from that setting alone
+    /// which copies to make writable.
     /// </summary>
     public async Task NoteLiftedBlocksAsync(MovePlan plan)
     {

@@ -44,7 +44,7 @@ internal static class PlanText
 
         yield return "  Without --move-old-cluster, a missing plugin, word list, tier or node attribute is found only during the restore.";
         yield return "  Without that option, write blocks are not copied, and cluster settings and boosts in mappings are not checked.";
-        yield return "  The last round then also restores every index again, so more indices mean a longer pause in writes.";
+        yield return "  Without that option, the last round also restores every index again, which makes the pause in writes longer.";
         if (!plan.TakesSnapshotsAliases)
             yield return $"  Aliases are not restored, because this cluster already has its own: {Listed(plan.AliasesInUse)}.";
     }

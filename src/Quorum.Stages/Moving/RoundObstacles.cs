@@ -40,7 +40,9 @@ internal sealed class RoundObstacles(MovePlan plan)
     {
         var restore = Advice.To("RestoreData").With("--restore-from", plan.Request.From).With("--restore-indices", name);
         return new(
-            name, "MoveIn cannot move a data stream", $"deploy its template, stop its writers, take a snapshot, then run {restore}");
+            name,
+            "MoveIn cannot move a data stream",
+            $"deploy its template here, stop its writers, take a snapshot on the old cluster, then run {restore}");
     }
 
     private Obstacle? WhyNotReplaced(string index)
@@ -56,7 +58,10 @@ internal sealed class RoundObstacles(MovePlan plan)
         if (mark.ShowsLaterWrites(writes))
             return new(index, "it has received writes on this cluster, which another round would discard", delete);
         if (!here.IsOn(MoveMark.Block))
-            return new(index, "its write block was removed on this cluster", mark.Writes is null ? delete : BlockAgain(index));
+            return new(
+                index,
+                "its write block was removed on this cluster, so clients could write data that the next round would discard",
+                mark.Writes is null ? delete : BlockAgain(index));
         if (mark.MayHideWrites(here, writes))
             return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}; or, {delete}");
 
@@ -73,7 +78,8 @@ internal sealed class RoundObstacles(MovePlan plan)
         var isKnown = int.TryParse(old["index.version.created"], CultureInfo.InvariantCulture, out var id);
         var major = id / IdsPerMajor;
         if (isKnown && major < Site.Oldest.Major - 1)
-            yield return new(old.Name, $"it was created by Elasticsearch {major}, which is too old for {Site.Oldest}", Obstacle.Reindex);
+            yield return new(
+                old.Name, $"it was created by Elasticsearch {major}, which is too old for {Site.Oldest} to restore", Obstacle.Reindex);
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 

@@ -165,7 +165,7 @@ public static class HtmlReport
     {
         var (style, verdict) =
             proof.Proved ? ("good", "✓ nothing acknowledged was lost")
-            : proof.IsReadBack ? ("bad", "✗ not proved")
+            : proof.IsReadBack ? ("bad", "✗ the check for lost writes failed")
             : ("warn", "not verified: the run stopped before it could read the test writes back");
         page.Add($"<p class=\"{style}\"><b>{verdict}</b></p><p>{proof}</p>");
         if (proof.Lost.Count + proof.Disagreements.Count > 0)

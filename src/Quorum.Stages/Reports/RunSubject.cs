@@ -19,11 +19,11 @@ internal sealed record RunSubject
     /// <summary>The commit that is deployed to the cluster. It is set only by commands that inspect the cluster.</summary>
     public string? DeployedCommit { get; init; }
 
-    /// <summary>Problems that the smoke test found outside its checks. Each is a phrase that can follow the word "found".</summary>
+    /// <summary>Problems that the smoke test found in addition to its checks, such as "2 manual changes".</summary>
     public IReadOnlyList<string> Findings { get; init; } = [];
 
     /// <summary>
-    /// The detailed warnings about the problems that the smoke test found outside its checks. Warnings normally belong to a stage's
+    /// The warnings about manual changes, disk space and expiry dates that accompany a smoke test. Warnings normally belong to a stage's
     /// outcome, but a failed smoke test returns no outcome.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];

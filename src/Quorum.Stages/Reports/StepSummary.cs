@@ -37,7 +37,7 @@ public static class StepSummary
         if (report.Roll is { IsIdle: false } roll) Roll(text, roll, report.IsTold(roll.Reason));
         if (report.Proof is { } proof)
         {
-            var verdict = proof.Proved ? "nothing lost" : proof.IsReadBack ? "❌ not proved" : "not verified";
+            var verdict = proof.Proved ? "nothing lost" : proof.IsReadBack ? "❌ failed" : "not verified";
             text.Append($"\n### Write proof: {verdict}\n\n{Markdown.Inline(proof.ToString())}\n");
         }
         if (report.Smoke is { } smoke) Smoke(text, smoke);

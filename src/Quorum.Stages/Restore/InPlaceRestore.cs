@@ -59,8 +59,9 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stopped = refusing is [] ? "" : $", and the shippers of {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
-            $"Nothing was changed: the repair would permanently discard everything written to {shards} after the snapshot.",
-            $"if no volume has that data any more{stopped}, confirm the repair: {session.Run.Settings.Consent.Confirming}");
+            $"Nothing was changed: the repair would permanently discard everything written to {shards} after the snapshot, "
+                + "so it needs your confirmation.",
+            $"if that data cannot be recovered from any volume{stopped}, confirm the repair: {session.Run.Settings.Consent.Confirming}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>

@@ -279,7 +279,7 @@ internal sealed record RestoreDataCommand(
         throw new StageException(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
                 + $"{RestoreSelection.Listed(wrong)}.",
-            "a client's writes since the restore would explain the difference; otherwise, do not rely on this snapshot: "
-                + "restore the indices from another snapshot under new names");
+            "if clients have written to these indices since the restore, the difference is expected; "
+                + "otherwise, do not rely on this snapshot: restore the indices from another snapshot under new names");
     }
 }

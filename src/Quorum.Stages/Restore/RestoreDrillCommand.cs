@@ -86,6 +86,6 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 
     public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
         Name,
-        $"would restore one index under a name beginning with {RestoreComparison.Prefix}, compare it and remove it, "
-            + $"on {settings.ClusterName}");
+        $"would restore one index under a name beginning with {RestoreComparison.Prefix} on {settings.ClusterName}, "
+            + "compare the copy with the original, and delete the copy");
 }

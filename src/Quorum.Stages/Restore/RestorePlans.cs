@@ -55,7 +55,7 @@ internal sealed record RestorePlans(
         if (First.Request is not { IsWholeCluster: true, From: not null }) yield break;
 
         yield return $"Not restored: data written after {began}; passwords, API keys, and users that are not declared in cluster/;";
-        yield return "the CA and the address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
+        yield return "the old cluster's CA and address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
     }
 
     /// <summary>

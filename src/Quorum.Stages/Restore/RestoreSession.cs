@@ -126,8 +126,8 @@ internal sealed class RestoreSession
         if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
     }
 
-    /// <param name="changes">True unless this is a dry run. The repository is then unregistered at the end, even if an interrupted run
-    /// registered it.</param>
+    /// <param name="changes">True for a real run, false for a dry run. A real run unregisters the source repository at the end, even if an
+    /// earlier, interrupted run registered it.</param>
     public async Task OpenSourceAsync(bool changes)
     {
         if (Source is null) return;

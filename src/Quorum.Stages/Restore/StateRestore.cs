@@ -105,7 +105,8 @@ internal sealed class StateRestore(RestoreSession session)
         catch (Exception e) when (e is StageException or TransientPortException or RefusedPortException)
         {
             // Do not throw, because that would hide the restore's own failure. Running the restore again also starts Kibana.
-            session.Run.Output.Say($"Kibana stays stopped until the restore is finished: {e.Message}");
+            session.Run.Output.Say($"Kibana was stopped for the restore, and could not be started again: {e.Message}\n"
+                + "Kibana stays stopped until you run the restore again.");
         }
     }
 
@@ -115,7 +116,7 @@ internal sealed class StateRestore(RestoreSession session)
         var settings = await session.Client.SettingsAsync(Cancellation);
         if (needsShards && settings.Given(Allocation) == "none")
             throw new StageException(
-                $"Nothing was changed: {Allocation} is none, so no restored shard would start.",
+                $"Nothing was changed: the cluster setting {Allocation} is none, so no restored shard would start.",
                 $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
 
         var losesKibanasToken = !session.IsFromOwnRepository && plan.Features.Contains(RestoreRequest.Security);

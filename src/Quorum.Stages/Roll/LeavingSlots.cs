@@ -103,8 +103,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns true if the settings remove a slot or change its roles, and no earlier run has accepted that change. An accepted change is
-    /// checked again later, in RollService, because the cluster may have to be restarted before the check can run.
+    /// Returns true if the settings remove a slot or change its roles, and no earlier run has accepted that change. A change that was
+    /// already accepted is checked only in RollService, because stopped nodes may have to be started before the check can run.
     /// </summary>
     private bool RemovesSlotOrChangesRoles(InfraOutputs present)
     {

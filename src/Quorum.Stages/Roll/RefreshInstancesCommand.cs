@@ -116,7 +116,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         if (unclear.IsEmpty) return [.. slots.AsEnumerable().Select(slot => seen.OnlyOf(slot)!.Id)];
 
         throw new StageException(
-            $"Nothing was changed: {all.Slots[unclear.First].Name} does not have exactly one instance that its Auto Scaling group started.",
+            $"Nothing was changed: {all.Slots[unclear.First].Name} does not have exactly one instance that its Auto Scaling group started, "
+                + "so Quorum cannot tell which instance to replace.",
             Advice.Status);
     }
 

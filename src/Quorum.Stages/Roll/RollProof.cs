@@ -111,7 +111,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
         throw new StageException(
             $"The roll finished, but its write proof failed: {proved}",
-            $"the write proof's indices are kept: compare their shard copies before you do anything else, then run {Advice.Status}");
+            $"the indices with the test writes are kept: compare their shard copies before you do anything else, then run {Advice.Status}");
     }
 
     private string WhyTurnedOff()
@@ -143,7 +143,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (endpoint is null) return null;
 
         var why = await endpoint.WhyAwayAsync(cancellation);
-        _withoutBalancer = why is null ? "" : $", nothing sent through the load balancer: {why}";
+        _withoutBalancer = why is null ? "" : $", the load balancer was not tested because it was unreachable before the roll: {why}";
         return why is null ? endpoint : null;
     }
 }

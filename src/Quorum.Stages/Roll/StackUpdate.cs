@@ -116,9 +116,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     };
 
     /// <summary>
-    /// Applies changed tags to the resources that Pulumi does not manage. Quorum detects changed tags by Pulumi's plan to update the
-    /// snapshot bucket, a resource that exists even after Destroy. Retagging must run before the stack update: afterwards the bucket is up
-    /// to date, so a retry would not detect the change.
+    /// Applies changed tags to the resources that Pulumi does not manage. A planned update of the snapshot bucket is the sign that the tags
+    /// have changed; the bucket is used because it exists even after Destroy. Retagging must run before the stack update, which removes
+    /// that sign.
     /// </summary>
     private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {

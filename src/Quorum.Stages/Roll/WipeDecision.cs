@@ -14,7 +14,8 @@ internal sealed record WipeDecision(Goal Present, int Slot)
         RequireNoMember(seen, follows);
         if (WhyItsDataMayBeNeeded(seen) is { } why)
         {
-            Remedy bringBack = $"restart the slot with its data: {Advice.Deploy}\nor give up the affected indices: {Advice.Docs("red")}";
+            Remedy bringBack = $"restart the slot with its data: {Advice.Deploy}\n"
+                + $"or accept the loss of the affected indices: {Advice.Docs("red")}";
             throw Refused(why, IsOurCluster(seen) ? bringBack : ShowSlots);
         }
 

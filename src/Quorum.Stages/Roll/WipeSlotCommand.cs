@@ -58,7 +58,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
         var summary = isEmptied
             ? $"{SlotToWipe} was emptied and has joined with Elasticsearch {version}; the cluster is green"
-            : $"{SlotToWipe} has joined since the interrupted run, so it was left as it is";
+            : $"{SlotToWipe} has joined the cluster since the interrupted run, so this run did not wipe it";
         return outcome with { Summary = summary, Next = remedy };
     }
 

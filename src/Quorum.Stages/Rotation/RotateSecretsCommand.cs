@@ -80,9 +80,9 @@ internal sealed record RotateSecretsCommand : Command
         const string lastRoll = "roll to trust only the new CA";
         var certificates = state.Step switch
         {
-            null => $"create a new CA, roll to trust both CAs, roll to new certificates, {lastRoll}",
-            RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to new certificates, {lastRoll}",
-            RotationStep.Certificates => $"resume: finish the roll to new certificates, {lastRoll}",
+            null => $"create a new CA, roll to trust both CAs, roll to install new certificates, {lastRoll}",
+            RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to install new certificates, {lastRoll}",
+            RotationStep.Certificates => $"resume: finish the roll to install new certificates, {lastRoll}",
             _ => $"resume: finish the {lastRoll}",
         };
         var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";

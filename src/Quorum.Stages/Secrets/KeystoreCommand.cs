@@ -190,7 +190,8 @@ internal sealed partial record KeystoreCommand(
     {
         [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] => "the file is UTF-16, which the > operator of Windows PowerShell writes; save it as UTF-8",
         _ when bytes.Contains((byte)0) => "the file is binary, and SSM stores only text; use a text form in UTF-8, such as PEM or JSON",
-        { Length: > MaxBytes } => $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that it has only the value",
+        { Length: > MaxBytes } =>
+            $"the file is too large, because SSM stores up to {MaxBytes >> 10} KiB; check that the file contains only the setting's value",
         _ when TextFile.WrongEncoding(bytes) is not null => "the file is not UTF-8, and SSM stores only text; save it as UTF-8",
         _ when string.IsNullOrWhiteSpace(TextOf(bytes)) => "the file is empty; check the command that wrote it",
         _ => null,

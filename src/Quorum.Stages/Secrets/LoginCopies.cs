@@ -11,8 +11,8 @@ namespace Quorum.Secrets;
 internal static class LoginCopies
 {
     /// <summary>
-    /// Returns the deleted password parameters that can be restored from their other copy. The login parameter of an application with two
-    /// Elasticsearch users cannot be restored, because nothing else records which user is current.
+    /// Returns the deleted password parameters that can be restored from a second copy in SSM. If an application alternates between two
+    /// Elasticsearch users, its login parameter cannot be restored, because nothing else records which user is current.
     /// </summary>
     /// <param name="halfChanged">Accounts to ignore, because an unfinished command is still changing their parameters.</param>
     public static IEnumerable<(string Account, string Lost)> Missing(

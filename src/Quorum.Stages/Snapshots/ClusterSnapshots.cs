@@ -65,7 +65,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         return blind.Length == 0
             ? verified
             : throw new StageException(
-                $"The snapshot repository {goal.Name} was verified by {string.Join(", ", verified)}, but not by "
+                $"Not all nodes can use the snapshot repository {goal.Name}: it was verified by {string.Join(", ", verified)}, but not by "
                     + $"{string.Join(", ", blind)}.",
                 $"search the failing nodes' logs for repository_verification_exception, then {Advice.Snapshot}");
     }

@@ -76,7 +76,8 @@ internal sealed class RollbackPlan
     {
         if (Previous.TryGetValue(slot.Name, out var previous)) return previous;
         if (Point.Revisions.TryGetValue(slot.Name, out var arn))
-            throw new StageException($"The previous task definition {arn} does not exist any more", DeployItAgain);
+            throw new StageException(
+                $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", DeployItAgain);
 
         var sibling = Infra.Slots.FirstOrDefault(each => each.Group == slot.Group && Previous.ContainsKey(each.Name));
         var other = sibling is null ? Previous.Values.FirstOrDefault() : Previous[sibling.Name];
@@ -130,7 +131,8 @@ internal sealed class RollbackPlan
         if (PreviousPlatforms is null || needed.Except(PreviousPlatforms.Split('+')).FirstOrDefault() is not { } missing) return;
 
         throw new StageException(
-            $"{slot.Name} runs on {missing} now, but the previous image was built only for {PreviousPlatforms}.", DeployItAgain);
+            $"Quorum cannot roll back: {slot.Name} runs on {missing} now, but the previous image was built only for {PreviousPlatforms}.",
+            DeployItAgain);
     }
 
     private bool MayRun(SlotOutputs slot, ElasticsearchVersion previous, ElasticsearchVersion present)
@@ -141,7 +143,8 @@ internal sealed class RollbackPlan
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
-            $"{slot.Name} ran Elasticsearch {previous} before and runs {present} now: an older version cannot use its data path",
+            $"The rollback was refused. {slot.Name} ran Elasticsearch {previous} before and runs {present} now: "
+                + "an older version cannot use its data path",
             $"deploy a fixed newer version; or, to downgrade only the slots that failed to start, run "
                 + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: a node whose data is too new will not start");
     }

@@ -93,8 +93,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     {
         var goal = await GoalAsync(register: true, run.Cancellation);
 
-        // Record that a Rollback is in progress before recording the rolled-back changes, which block later deployments. If this process
-        // dies after that, Status can report the unfinished rollback.
+        // Record that a Rollback is in progress before recording the rolled-back changes, which block later deployments. With this order,
+        // Status can report the unfinished rollback if this process dies and leaves deployments blocked.
         await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
         foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);

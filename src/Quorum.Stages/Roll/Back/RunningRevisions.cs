@@ -35,8 +35,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var present = await _revisions.PresentAsync(cancellation);
 
-        // Continue an interrupted certificate renewal even if no certificate is due any more. Each task definition has a label that
-        // identifies its renewal, and a slot that was left stopped must get the same label as the other slots.
+        // Continue an interrupted certificate renewal even if no certificate is due any more, so that a slot that was left stopped gets the
+        // same renewal label on its task definition as the other slots.
         var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
         var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
         var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);

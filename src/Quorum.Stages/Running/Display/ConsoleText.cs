@@ -23,7 +23,7 @@ internal static class ConsoleText
     /// <summary>Writes a line without wrapping it.</summary>
     public static void Print(this IAnsiConsole console, string line)
     {
-        // WriteLine would let GitHub Actions interpret the line as a workflow command (see RunnerSafeWriter).
+        // Avoid WriteLine: RunnerSafeWriter lets workflow commands through that method, so GitHub Actions could act on the text.
         var writer = console.Profile.Out.Writer;
         writer.Write(line + writer.NewLine);
     }

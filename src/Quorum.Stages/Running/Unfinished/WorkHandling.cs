@@ -9,7 +9,7 @@ internal enum WorkHandling
     /// <summary>The command does its own work, and the earlier work stays recorded.</summary>
     Leaves,
 
-    /// <summary>The command has a different goal and abandons the earlier work.</summary>
+    /// <summary>The command abandons the earlier work, because it takes the cluster to a different state.</summary>
     Drops,
 
     /// <summary>The command finishes the earlier work.</summary>

@@ -12,7 +12,7 @@ internal sealed record WorkRecord(string Command, string By, DateTimeOffset Sinc
     /// <summary>The command's own options, or null if they were too long to store.</summary>
     public IReadOnlyList<WorkOption>? Options { get; init; } = [];
 
-    /// <summary>The command-line settings that a resumed run needs to reach the same goal.</summary>
+    /// <summary>The command-line settings that a resumed run needs in order to finish the same change.</summary>
     public IReadOnlyList<WorkOption> Settings { get; init; } = [];
 
     /// <summary>State that a resumed run needs and cannot read from the cluster. Each command defines its own format.</summary>

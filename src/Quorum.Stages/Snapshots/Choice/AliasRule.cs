@@ -43,7 +43,7 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         if (visible is [] || !byMoved.Contains("")) yield break;
 
         yield return $"  aliases are restored, but those already in use keep their current indices: {RestoreSelection.Listed(visible)}";
-        yield return "          a restored index that had such an alias rejoins it briefly, and requests to the alias fail meanwhile";
+        yield return "          a restored index briefly gets its old aliases back, and requests to an alias in use fail meanwhile";
         yield return "          to avoid this, use --restore-prefix";
         yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: they drop rejected events";
     }
@@ -54,7 +54,8 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         var stem = Stem(name);
         return [.. _inUse.Where(alias => HasMoved(alias.Key, alias.Value)).Select(alias => alias.Key)];
 
-        // An alias that contains a number, such as t2 on tenant-2, is specific to its index. It has not moved there from tenant-1.
+        // An alias with a number, such as t2 on index tenant-2, belongs to that index alone. Do not treat it as an alias that has moved
+        // from tenant-1 to a successor.
         bool HasMoved(string alias, string[] holders)
         {
             var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);

@@ -13,12 +13,14 @@ internal static partial class FullSnapshots
     private const int MostOpened = 10;
 
     /// <summary>
-    /// How far back to look when deciding whether a snapshot is full. A full snapshot must contain every index that other snapshots saved
-    /// during this period.
+    /// How far back to look when deciding whether a snapshot covers the entire cluster. Such a snapshot must contain every index that other
+    /// snapshots saved during this period.
     /// </summary>
     private static readonly TimeSpan Recently = TimeSpan.FromHours(26);
 
-    /// <summary>How far back to search. The short period finds a frequent snapshot, and the long period a nightly snapshot.</summary>
+    /// <summary>
+    /// How far back to search for a snapshot: first 3 hours, which suits frequent snapshots, then 27 hours for nightly ones.
+    /// </summary>
     private static readonly TimeSpan[] Lookbacks = [TimeSpan.FromHours(3), TimeSpan.FromHours(27)];
 
     /// <summary>Returns true for a snapshot that a drill or a restore took for its own work.</summary>

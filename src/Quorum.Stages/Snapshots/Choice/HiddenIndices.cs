@@ -33,8 +33,8 @@ internal static partial class HiddenIndices
                 continue;
             }
 
-            // Skip the snapshot's indices with a higher rollover number, because one of them would take the name that the next rollover
-            // needs.
+            // Do not restore indices with a higher rollover number than the cluster's newest index, because one of them would take the name
+            // that the next rollover needs.
             var last = series.Max(StringComparer.Ordinal);
             skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
@@ -56,7 +56,7 @@ internal static partial class HiddenIndices
         if (!await AreEmptyAsync(client, site.Placeholders, site, cancellation))
             throw new StageException(
                 "The restore stopped, because a hidden index that it would replace is no longer empty. "
-                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}.",
+                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}. The next run keeps that index.",
                 Advice.Again);
 
         foreach (var index in site.Placeholders) await client.DeleteIndexAsync(index, cancellation);

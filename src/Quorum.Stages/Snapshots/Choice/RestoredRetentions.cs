@@ -32,7 +32,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             if (due.Count == 0) continue;
 
             foreach (var index in due) await ResetAgeAsync(index, cancellation);
-            warn($"the retention of {stream} could delete {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
+            warn($"the retention of {stream} could have deleted {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
                 + $"so the retention period was restarted and now expires at {Durations.Day(clock.Now + retention)}");
         }
     }

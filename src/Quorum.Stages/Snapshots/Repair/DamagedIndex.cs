@@ -23,7 +23,7 @@ internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, Snap
     /// <summary>The estimated duration of the repair, or null until the repair is planned.</summary>
     public RepairTime? Time { get; init; }
 
-    /// <summary>The shards that get the snapshot's documents.</summary>
+    /// <summary>The shards whose data is lost. The repair refills them from the snapshot.</summary>
     public int[] Lost => [.. Missing.Union(Emptied).Order()];
 
     public int[] Surviving => [.. Enumerable.Range(0, Shards).Except(Lost)];

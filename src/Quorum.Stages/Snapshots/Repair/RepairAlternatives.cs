@@ -54,7 +54,7 @@ internal sealed class RepairAlternatives(RepairSite site)
         }
 
         var giveUp = GiveUp(lost.Index, lost.Numbers);
-        Remedy nextStep = $"start {lost} empty, which permanently loses its documents but keeps the other shards: {giveUp}";
+        Remedy nextStep = $"start {lost} empty, which permanently loses the documents in {lost} but keeps the other shards: {giveUp}";
         return new(lost.Index, new($"no snapshot has all shards of the current index {lost.Index}", nextStep));
     }
 
@@ -112,7 +112,8 @@ internal sealed class RepairAlternatives(RepairSite site)
         var giveUp = GiveUp(index.Name, index.Missing);
         var holders = Words.List(index.OutdatedOn);
         var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
-        if (beside.IsRestored) return $"{copy} has the snapshot's documents already, so start {index} empty{deleted}: {giveUp}";
+        if (beside.IsRestored)
+            return $"{copy} has the snapshot's documents already; to replace the lost shards, start {index} empty{deleted}: {giveUp}";
 
         Remedy both = $"restore the index as {copy}, and start {index} empty{deleted}";
         return $"{both}. The lost shards' documents are then only in {copy}. To do both, run {restore}, then {giveUp}";

@@ -38,7 +38,8 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
     {
         var connection = ConnectionRate == 0 ? "" : $", assuming a connection of {Words.Size(ConnectionRate)}/s to this machine";
         yield return $"  takes   {About(Total)}, and refuses writes for {About(Blocked)}{connection}";
-        yield return $"          a plain restore with --restore-prefix takes {About(Restore)}, and has only the snapshot's documents";
+        yield return $"          for comparison, a plain restore with --restore-prefix takes {About(Restore)}, "
+            + "but gives only the snapshot's documents";
     }
 
     private static string About(TimeSpan time) => time.TotalMinutes < 2 ? "under 2 min" : $"about {Words.Span(time)}";

@@ -41,7 +41,7 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
         if (await wait.UntilAsync(async () => !await site.Client.HasWritesUnderWayAsync(index.Name, cancellation), cancellation)) return;
 
         throw new StageException(
-            $"Clients are still writing to {index.Name} after {Durations.Text(LongestWrite)}.",
+            $"Clients are still writing to {index.Name} after {Durations.Text(LongestWrite)}, so its repair cannot begin.",
             $"stop the clients that write directly to this backing index or use a long timeout, then {Advice.Again}");
     }
 

@@ -51,7 +51,7 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         if (await _content.AreSameAsync(index.Name, complete, index.Surviving, cancellation)) return replacement;
 
         throw new StageException(
-            $"The surviving shards of {index.Name} changed while they were copied.",
+            $"The surviving shards of {index.Name} changed while they were copied, so the repair stopped before it replaced the index.",
             $"stop the clients that write to the index, then {Advice.Again}");
     }
 

@@ -8,19 +8,22 @@ namespace Quorum.Snapshots.Restore;
 internal sealed class IndexRestore(
     ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
-    /// <summary>True if an earlier run has corrected the aliases. They are then left alone, because users may have changed them.</summary>
+    /// <summary>
+    /// True if an interrupted run has already set up the restored indices' aliases. This run then leaves the aliases alone, because users
+    /// may have changed them since.
+    /// </summary>
     public bool HasAliases { get; init; }
 
     /// <summary>True to reduce replicas to fit this cluster, because the snapshot is from a cluster that may have had more nodes.</summary>
     public bool FitsReplicas { get; init; }
 
-    /// <summary>A callback that runs after the aliases are corrected and before the wait for the shards.</summary>
+    /// <summary>A callback that runs after the restored indices' aliases are set up, and before the wait for the shards.</summary>
     public Func<Task> NoteAliasesAsync { get; init; } = () => Task.CompletedTask;
 
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        // An earlier run may have been interrupted after it started a restore but before it corrected the aliases.
+        // An earlier run may have been interrupted before it removed the restored indices from the aliases that were already in use.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
         if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
 

@@ -90,7 +90,7 @@ public sealed class RestorePlan
         }
 
         if (Pending.Count > 0)
-            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} with replicas; "
+            yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} of disk space with replicas; "
                 + $"{RestoreSite.Size(_site.RoomOf(null))} is free below the low watermark";
     }
 
