@@ -10,7 +10,7 @@ public sealed class RuleTableTests
     [Fact]
     public void Rules_InOrder_AreTheTableInTheDocs()
     {
-        var table = new StringBuilder("| rule | blocks a set when | waits |\n|---|---|---|\n");
+        var table = new StringBuilder("| rule | blocks a restart when | waits |\n|---|---|---|\n");
         foreach (var rule in AllRules.InOrder)
         {
             table.Append(CultureInfo.InvariantCulture, $"| `{rule.Name}` | {rule.BlocksWhen} | {Waits(rule.Patience(Policy.Default))} |\n");

@@ -59,7 +59,8 @@ internal sealed record Measurements(string Root, int Runs)
 
     private static string Today => $"{DateTime.UtcNow:yyyy-MM-dd}";
 
-    private static string Caption() => $"One run on {Today}: {Machine()}. Three numbers in a cell are minimum / **median** / maximum.";
+    private static string Caption() =>
+        $"Measured on {Today}, unless a row has its own date: {Machine()}. Three numbers in a cell are minimum / **median** / maximum.";
 
     private static string Machine()
     {

@@ -15,7 +15,7 @@ public interface IDestroy : ILocalCloud
     [Parameter(
         "Destroy, Curl, Deploy, RestoreData, MoveIn, WipeSlot: the cluster's name, as a confirmation; it skips Destroy's prompt, "
         + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot discard data, "
-        + "and lets Deploy remove things even though the checkout is out of date")]
+        + "and lets Deploy undo deployed changes that the checkout does not contain")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _

@@ -51,7 +51,7 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
         _ when entry.Result is not null => null,
         RollEndedException { Report.Outcome: "rolled back" } => HistoryEntry.RolledBack,
         RollEndedException { Report.Outcome: var outcome } => $"{outcome} during the roll",
-        { InnerException: OutOfTimeException } => "stopped at the end of its job or credentials",
+        { InnerException: OutOfTimeException } => "stopped before the job timed out or the credentials expired",
         _ => $"failed in {command.Name}",
     };
 }

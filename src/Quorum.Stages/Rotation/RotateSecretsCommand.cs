@@ -133,7 +133,7 @@ internal sealed record RotateSecretsCommand : Command
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"if applications have a copy of the previous CA (SSM parameter ca-certificate), restart them");
+        : outcome.Advising($"restart the applications, if any, that have a copy of the previous CA (SSM parameter ca-certificate)");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(

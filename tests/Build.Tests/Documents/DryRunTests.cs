@@ -35,7 +35,7 @@ public sealed class DryRunTests(Ward ward)
         var untouched = copy.Inputs();
         var nothing = await copy.RunAsync("Deploy", "--dry-run");
         Assert.True(nothing.ExitCode == 0, nothing.All);
-        Assert.Contains("would start on", nothing.Output, StringComparison.Ordinal);
+        Assert.Contains("would start the embedded AWS on", nothing.Output, StringComparison.Ordinal);
         Assert.Contains("would create", nothing.Output, StringComparison.Ordinal);
         Assert.Null(copy.CloudPid);
         Assert.Equal(untouched, copy.Inputs());

@@ -60,7 +60,7 @@ public sealed class RoomTests : IAsyncLifetime
             """
             hot: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
               → raise VolumeSize from 500 to 750 for the group hot: + 120 USD a month, no restart
-            hot: too full (over 57 %) to rebuild the shards of a lost zone
+            hot: the disks are too full (over 57 %) to rebuild the shards if a zone fails
 
             """,
             WithoutEndOfSupport(await StatusAsync()));

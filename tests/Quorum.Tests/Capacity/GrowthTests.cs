@@ -81,7 +81,7 @@ public sealed class GrowthTests
     {
         var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
 
-        Assert.Equal("data: 75 % used, +1.0 % a day; reaches the low watermark in 10 days, unless data is deleted again", room.Lines[0]);
+        Assert.Equal("data: 75 % used, +1.0 % a day; reaches the low watermark in 10 days (unless data is deleted again)", room.Lines[0]);
         Assert.False(room.IsUrgent);
     }
 

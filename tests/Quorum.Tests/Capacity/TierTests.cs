@@ -71,11 +71,11 @@ public sealed class TierTests
         500, 61,
         "data: 61 % used, +0.8 % a day; reaches the low watermark in 30 days",
         "  → raise VolumeSize from 500 to 750: 750 GiB, no restart",
-        "data: too full (over 57 %) to rebuild the shards of a lost zone")]
+        "data: the disks are too full (over 57 %) to rebuild the shards if a zone fails")]
     [InlineData(
         750, 61 / 1.5,
         "data: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
-        "data: too full (over 57 %) to rebuild the shards of a lost zone in 30 days")]
+        "data: in 30 days the disks are too full (over 57 %) to rebuild the shards if a zone fails")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
         Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
 

@@ -156,7 +156,7 @@ public sealed class FitTests : IDisposable
     [InlineData(true, "data_stream: {}", @"\A\z")]
     [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}}", @"\A\z")]
     [InlineData(true, "priority: 5", "neither a data stream nor")]
-    [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "refuses to roll over")]
+    [InlineData(true, "template: {settings: {lifecycle.rollover_alias: a}, aliases: {a: {}}}", "would reject every rollover")]
     [InlineData(false, "data_stream: {}", "has no rollover, so .* a single index, which can never be deleted")]
     [InlineData(false, "priority: 5", @"\A\z")]
     public void Rollover_OfAPolicyThatAComponentSpecifies_IsComparedWithTheTemplate(bool rolls, string rest, string said)

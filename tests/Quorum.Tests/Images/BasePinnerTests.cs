@@ -101,7 +101,7 @@ public sealed class BasePinnerTests
 
     [Theory]
     [InlineData(true, Digest, null)]
-    [InlineData(false, Digest, "is not signed by the key of https://artifacts.elastic.co/cosign.pub")]
+    [InlineData(false, Digest, "is not signed by the key published at https://artifacts.elastic.co/cosign.pub")]
     [InlineData(true, "sha256:another", "is not signed by the key")]
     [InlineData(true, null, "is not signed by the key")]
     public async Task Run_ImageOfAPublisherWhoSigns_IsPinnedWithItsSignatureOnly(bool byPublisher, string? signed, string? refusal)

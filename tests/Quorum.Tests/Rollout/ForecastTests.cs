@@ -23,7 +23,8 @@ public sealed class ForecastTests
         Assert.Equal((3, 1), (forecast.DataSets, forecast.OtherSets));
         Assert.Equal(3 * Policy.Default.AssumedWithData + Policy.Default.AssumedWithout, forecast.Left);
         Assert.Equal(
-            "about 10 min: 3 sets with data × 3 min + 1 set without data × 60 s (a default estimate, nothing is measured yet)",
+            "about 10 min: 3 restarts of data nodes × 3 min + 1 restart of nodes without data × 60 s "
+                + "(a default estimate, nothing is measured yet)",
             forecast.ToString());
     }
 
@@ -38,8 +39,10 @@ public sealed class ForecastTests
 
     /// <summary>What is measured counts only where it is used.</summary>
     [Theory]
-    [InlineData(SlotRoles.Master, "about 12 min: 4 sets without data × 3 min (measured in the last roll)")]
-    [InlineData(SlotRoles.Data | SlotRoles.Master, "about 12 min: 4 sets with data × 3 min (a default estimate, nothing is measured yet)")]
+    [InlineData(SlotRoles.Master, "about 12 min: 4 restarts of nodes without data × 3 min (measured in the last roll)")]
+    [InlineData(
+        SlotRoles.Data | SlotRoles.Master,
+        "about 12 min: 4 restarts of data nodes × 3 min (a default estimate, nothing is measured yet)")]
     public void Forecast_OneKindOfSets_TellsThatAlone(SlotRoles roles, string told)
     {
         var goal = Make.Goal(3, 2, roles: _ => roles);
@@ -111,7 +114,7 @@ public sealed class ForecastTests
     [Fact]
     public void Plan_Text_TellsHowLongItTakes() =>
         Assert.Contains(
-            "takes about 10 min: 3 sets with data",
+            "takes about 10 min: 3 restarts of data nodes",
             Planner.PlanRoll(Make.Calm(Goal), Goal, Policy).ToString(),
             StringComparison.Ordinal);
 }

@@ -22,7 +22,7 @@ public sealed class ReshapePlanTests
         ["a full tier loses nothing"] = (new Reshaped("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
         ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] is 90 GiB, but no disk"),
         ["one zone is left"] = (
-            new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, where zone awareness allows only 1"),
+            new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, so zone awareness would allocate only 1"),
         ["too many replicas"] = (
             new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2"),
             "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),

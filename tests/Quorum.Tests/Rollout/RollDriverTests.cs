@@ -347,7 +347,9 @@ public sealed class RollDriverTests
         var cluster = new ObedientCluster(One);
         cluster.Before = call => At("flush", Throttled)(cluster, call);
         Assert.Equal(RollEnd.Completed, cluster.Roll(Calm).End);
-        Assert.Equal(["flush", "trouble: continuing without a flush: throttled"], cluster.Told.Where(call => call.Contains("flush")));
+        Assert.Equal(
+            ["flush", "trouble: the indices could not be flushed; continuing without a flush: throttled"],
+            cluster.Told.Where(call => call.Contains("flush")));
     }
 
     [Theory]

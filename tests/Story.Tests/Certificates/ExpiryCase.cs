@@ -143,7 +143,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     {
         var run = await lab.RunAsync(command);
         WatchNodes();
-        if (Regex.IsMatch(run.Output, RestartThem)) _application = Published;
+        if (run.Output.Contains(RestartThem, StringComparison.Ordinal)) _application = Published;
         return run;
     }
 

@@ -42,7 +42,8 @@ public sealed class NewAccountTests : LabScenario
     {
         var refused = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync(ThroughSsm with { Kibana = true }));
 
-        Assert.StartsWith("No slot was touched, because Quorum needs a tunnel to create Kibana's service token", refused.Message);
+        Assert.StartsWith(
+            "No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token", refused.Message);
         Assert.Contains("1.2.764.0", refused.WayOut);
         Assert.Empty(await Lab.TasksAsync());
     }

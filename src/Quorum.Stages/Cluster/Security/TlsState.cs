@@ -91,7 +91,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             throw new StageException(
                 $"The SSM parameter {path}/tls/state cannot be read: {e.Message}",
-                $$"""set the parameter to {"trust":1,"certificates":1}, replacing each 1 with the folder number in use in {{path}}/tls/""",
+                $$"""set the parameter to {"trust":1,"certificates":1}, replacing each 1 with the folder number in use in {{path}}/tls/"""
+                    + "; these values are correct only if no rotation is in progress",
                 e);
         }
     }
