@@ -1,5 +1,3 @@
-using Quorum.Foundation;
-using Quorum.Models.Ecs;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
 using Quorum.Rehearsal.World;

@@ -21,9 +21,9 @@ internal static class BusyCluster
     /// </summary>
     private static readonly BackgroundLoad Busy =
         new(Moves: 2, SnapshotEverySeconds: 3600, SnapshotSeconds: 600, SlowestBytesPerSecond: 40L << 20)
-    {
-        FirstSnapshotWithinSeconds = 3600,
-    };
+        {
+            FirstSnapshotWithinSeconds = 3600,
+        };
 
     public static Task RunAsync(Measurements bench)
     {

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Quorum.Foundation;
 using Quorum.Models.Kernel;
 using Quorum.Rollout;

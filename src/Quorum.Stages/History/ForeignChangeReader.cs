@@ -56,7 +56,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             var candidates = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfDisabledLogin);
             var common = _past.Read(gap.Since, then => then.Declared);
             return new(
-                gap, ThreeWay.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then))) { IsUnread = removals is null };
+                gap, ThreeWay.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
+            { IsUnread = removals is null };
         }
     }
 

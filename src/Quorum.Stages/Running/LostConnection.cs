@@ -32,6 +32,10 @@ public static class LostConnection
                 $"Elasticsearch refuses the pipeline's password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
             ElasticsearchException { Type: ElasticsearchException.TypePartial } =>
                 new StageException($"Elasticsearch returned a partial response: {error.Message}", Advice.Status, error),
+            ElasticsearchException { Type: ElasticsearchException.TypeTooLarge } => new StageException(
+                $"A request to Elasticsearch, or its response, exceeds a size limit: {error.Message}",
+                $"if you connect by RunCommand, use a tunnel, which has higher limits: {Advice.Docs("ssm-access")}",
+                error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not respond: {error.Message}",
                 $"check which slots are running with {Advice.Status}; "

@@ -39,7 +39,7 @@ public sealed class LaptopTests : IAsyncLifetime
 
         Assert.Equal([Official, Kibana], _engine.Pulls);
         Assert.Contains($"{Official}: pulling 25 % (150 of 600 MB)", said);
-        Assert.Contains($"pulled {Official} (600 MB), pulled {Kibana} (600 MB); started", said);
+        Assert.Contains($"pulled {Official} (600 MB), pulled {Kibana} (600 MB); embedded AWS started", said);
         Assert.Equal(["linux/arm64", "linux/arm64"], _engine.BuiltPlatforms);
         Assert.True(File.Exists(WatermarksMark));
     }

@@ -41,6 +41,17 @@ public sealed class LostConnectionTests
     }
 
     [Fact]
+    public void Call_ThatIsTooLarge_IsNotReportedAsAnOutage()
+    {
+        var error = new ElasticsearchException("PUT /books", new("https://es-a1"), null, ElasticsearchException.TypeTooLarge, "too large");
+
+        var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
+
+        Assert.Contains("exceeds a size limit", told.Message);
+        Assert.DoesNotContain("Rollback", told.WayOut);
+    }
+
+    [Fact]
     public void NoResponse_OnAnAccount_NamesNetworkAndCredentials()
     {
         var told = Assert.IsType<StageException>(
