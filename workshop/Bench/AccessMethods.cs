@@ -91,7 +91,7 @@ internal static partial class AccessMethods
         foreach (var some in books.Chunk(BulkSize)) await client.BulkCreateAsync("books", some, default);
     }
 
-    [GeneratedRegex(@"([0-9,]+)\s+acknowledged\s+writes")]
+    [GeneratedRegex(@"([0-9,]+)\s+test\s+writes\s+acknowledged")]
     private static partial Regex Acknowledged();
 
     /// <param name="Aims">The performance targets, or null for the baseline access method.</param>
