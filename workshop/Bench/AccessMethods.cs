@@ -47,7 +47,7 @@ internal static partial class AccessMethods
                 continue;
             }
             bench.Add(new(
-                point, $"a roll of {seconds:0.0} s, relative to direct", "×", [seconds / direct.Seconds])
+                point, $"roll time relative to direct (this roll took {seconds:0.0} s)", "×", [seconds / direct.Seconds])
             { Aim = way.Aims.Time });
             bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
             {
