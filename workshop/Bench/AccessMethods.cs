@@ -46,9 +46,8 @@ internal static partial class AccessMethods
                 bench.Add(new(point, $"a roll ({writes:N0} verified writes)", "s", [seconds]));
                 continue;
             }
-            bench.Add(new(
-                point, $"roll time relative to direct (this roll took {seconds:0.0} s)", "×", [seconds / direct.Seconds])
-            { Aim = way.Aims.Time });
+            var label = $"roll time relative to direct (this roll took {seconds:0.0} s)";
+            bench.Add(new(point, label, "×", [seconds / direct.Seconds]) { Aim = way.Aims.Time });
             bench.Add(new(point, "writes relative to direct", "×", [writes / direct.Writes])
             {
                 Aim = way.Aims.Writes,

@@ -165,8 +165,8 @@ public sealed class MovePlanTests
         Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
         Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", Reported(lifted));
         Assert.Matches(
-            "block was removed on this cluster, so [^;]*; .*on this cluster, delete it", Reported(
-                With(lifted, Earlier with { Writes = null })));
+            "block was removed on this cluster, so [^;]*; .*on this cluster, delete it",
+            Reported(With(lifted, Earlier with { Writes = null })));
         Assert.Matches("one of its shards does not respond", Reported(silent));
         Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
     }
