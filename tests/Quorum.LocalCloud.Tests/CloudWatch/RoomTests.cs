@@ -52,7 +52,8 @@ public sealed class RoomTests : IAsyncLifetime
     public async Task DiskSpace_FromTheFirstDayToAFillingDisk_IsReportedAndFailsNothing()
     {
         await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
-        Assert.Contains("hot: 0 % used; no forecast: 2 days of metrics are needed, but the last week has only ", await StatusAsync());
+        Assert.Matches(
+            "hot: 0 % used; no forecast: 2 days of metrics are needed, but the last week has (none|only 1 hour)", await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, aDay: 0.8);
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
