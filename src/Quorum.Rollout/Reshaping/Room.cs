@@ -142,7 +142,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         if (places < copies)
         {
             var filters = string.Join(" and ", new[] { shard.Filter, _common }.OfType<AllocationFilter>());
-            var why = $"{filters} leaves room for only {places} of each shard's {Count(copies, "copy", "copies")}";
+            var room = places == 0 ? "none" : $"only {places}";
+            var why = $"{filters} leaves room for {room} of each shard's {Count(copies, "copy", "copies")}";
             return ("allocation-filter", why);
         }
 
@@ -178,7 +179,11 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         if (why is null) yield break;
 
         yield return new(
-            "no-room", _when + why, "declare more slots or larger volumes for the tier, or delete data first");
+            "no-room",
+            _when + why,
+            WhyLargestShardDoesNotFit(pool) is null
+                ? "declare more slots or larger volumes for the tier, or delete data first"
+                : "declare larger volumes for the tier, or delete data first");
     }
 
     private string? WhyDataDoesNotFit(Pool pool, List<Pool> all)

@@ -42,8 +42,8 @@ internal static class PlacementRules
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
     public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
-        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if the shrink has failed, note the setting's "
-            + $"value, which you must restore before a retry. Unless a shrink is running, remove the setting: {cramped.ResetRequest}"
+        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if no shrink is running, remove the setting "
+            + $"(if a shrink has failed, save the value first, and set it again before you retry the shrink): {cramped.ResetRequest}"
         : $"unless an ILM shrink still needs the setting, change it or reset it: {cramped.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>

@@ -126,7 +126,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         _ => IsCutOff(failure.InnerException),
     };
 
-    /// <summary>Returns the command, and the stages of the same deployment that follow it in this run.</summary>
+    /// <summary>
+    /// Returns a list that starts with the command. If the command is a deployment stage, the list also contains the deployment stages
+    /// that are scheduled to run directly after it.
+    /// </summary>
     private List<Command> StagesFrom(Command command)
     {
         if (command.DeploysAs is null) return [command];

@@ -29,7 +29,8 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
         var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
         if (!isForTests) return null;
 
-        return $"the Docker engine has test images ({TestRegistry}), so Quorum pulls only from registries on this machine";
+        return $"the Docker engine has test images ({TestRegistry}), which mark it as an engine for tests. "
+            + "Tests must not contact remote registries, so Quorum pulls only from registries on this machine";
     }
 
     public async Task<Pull> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)

@@ -14,7 +14,7 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
         if (plan.Old is null)
         {
             if (!plan.TakesSnapshotsAliases)
-                warn("no aliases were restored, because this cluster already has its own; add the missing aliases with POST /_aliases");
+                warn("no aliases were restored, because they may conflict with this cluster's aliases; add them with POST /_aliases");
             return;
         }
 

@@ -18,7 +18,7 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
     public static Remedy AddRoom => $"add nodes or larger volumes and run {Advice.Deploy}";
 
     public static Remedy Delete(string index, string api = "") =>
-        $"to let the next round replace it, and if you can do without its current data on this cluster, delete it: "
+        $"if you do not need its current data on this cluster, delete it so that the next round can replace it: "
             + $"{Superuser.Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
 
     /// <summary>Creates an obstacle from Elasticsearch's restore error, with a remedy that fits the error.</summary>

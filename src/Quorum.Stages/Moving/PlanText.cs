@@ -46,7 +46,7 @@ internal static class PlanText
         yield return "  Without that option, write blocks are not copied, and cluster settings and boosts in mappings are not checked.";
         yield return "  Without that option, the last round also restores every index again, which makes the pause in writes longer.";
         if (!plan.TakesSnapshotsAliases)
-            yield return $"  Aliases are not restored, because this cluster already has its own: {Listed(plan.AliasesInUse)}.";
+            yield return $"  No aliases are restored, because they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
     }
 
     /// <summary>Returns a warning for each part of the selected indices that will be missing or different on this cluster.</summary>

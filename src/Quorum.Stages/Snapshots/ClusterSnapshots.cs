@@ -175,7 +175,9 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         ? taken
         : throw new StageException(
             $"Snapshot {goal.Name}/{taken.Snapshot} finished as {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
-                + (taken.State == "PARTIAL" ? $" It lacks {RestoreSelection.Listed(taken.Incomplete)}; all other indices are saved." : ""),
+                + (taken.State == "PARTIAL"
+                    ? $" Shards of {RestoreSelection.Listed(taken.Incomplete)} are missing from it; all other indices are saved."
+                    : ""),
             $"find out why a shard is missing with {Advice.Status}\n"
                 + $"list the failures with {Advice.To("Curl", $"/_snapshot/{goal.Name}/{taken.Snapshot}")}; then {Advice.Snapshot}");
 }

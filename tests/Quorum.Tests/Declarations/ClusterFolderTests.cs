@@ -31,7 +31,7 @@ public sealed class ClusterFolderTests
     [InlineData("users.yml", "ada:\n read: [a]\n rights: narrow", " line 3: the field rights is only for an application")]
     [InlineData("users.yml", "shop:\n application: true\n rights: wide", " line 3: wide is not a valid value for rights")]
     [InlineData("users.yml", "shop:\n application: true\n api_key: hunter2", " line 3: api_key has an invalid value; it only sets whether")]
-    [InlineData("users.yml", "shop:\n application: true\n append: [logs]", " line 3: append cannot be combined with")]
+    [InlineData("users.yml", "shop:\n application: true\n append: [logs]", " line 3: the field append cannot be combined with")]
     [InlineData("users.yml", "shop: {application: true, api_key: }", " line 1: api_key of the user shop has no value")]
     [InlineData("users.yml", "shop: {application: true, rights: ~}", " line 1: rights of the user shop has no value")]
     [InlineData("users.yml", "shop: {application: , roles: [a]}", " line 1: application of the user shop has no value")]

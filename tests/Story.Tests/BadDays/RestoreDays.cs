@@ -34,7 +34,7 @@ internal static class RestoreDays
         {
             Runbook = "red",
             OnRealNodes = true,
-            Prints = ["It lacks notes; all other indices are saved", @"anything written to notes\[.* is lost"],
+            Prints = ["Shards of notes are missing from it; all other indices are saved", @"anything written to notes\[.* is lost"],
             Documents = [(Lab.Books, Lab.BookCount), (Notes, Lab.BookCount)],
         },
         new("security-away", "the security index is lost with its volume", LoseSecurityAsync)

@@ -50,7 +50,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
             file.Refuse(
                 application,
                 "the field application can only be true, and cannot be combined with the field read",
-                "use roles to grant more permissions");
+                "grant further permissions with the field roles");
         }
 
         // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.
@@ -90,7 +90,12 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private Account AsShipper(Account account, JsonNode append)
     {
         if (account.OwnRole is not null)
-            file.Refuse(append, "append cannot be combined with application or read", "use roles to grant more permissions");
+        {
+            file.Refuse(
+                append,
+                "the field append cannot be combined with the field application or read",
+                "keep only one of these fields, and grant further permissions with the field roles");
+        }
 
         var indices = Patterns(append);
         return indices.Count > 0 ? Account.Shipper(account.Name, indices) : account;
@@ -99,7 +104,12 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private Account AsMonitoring(Account account, JsonNode body)
     {
         if (account.OwnRole is not null)
-            file.Refuse(body, "monitoring cannot be combined with application, read or append", "use roles to grant more permissions");
+        {
+            file.Refuse(
+                body,
+                "the field monitoring cannot be combined with the field application, read or append",
+                "keep only one of these fields, and grant further permissions with the field roles");
+        }
 
         return Account.Monitoring(account.Name);
     }

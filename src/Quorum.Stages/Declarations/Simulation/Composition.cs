@@ -11,8 +11,11 @@ internal static class Composition
     public static IEnumerable<Id> ComponentsOf(Definition template) =>
         JsonTree.Texts(template.Body["composed_of"]).Select(name => new Id(Kind.Component, name));
 
-    /// <summary>Returns the template's body with the first changed component and all later components inlined.</summary>
-    /// <param name="after">The definitions that the cluster will have.</param>
+    /// <summary>
+    /// Returns a copy of an index template's body with the changed component templates merged in, because the cluster does not have
+    /// the changes yet. Components that follow a changed component in <c>composed_of</c> are also merged, to preserve their precedence.
+    /// </summary>
+    /// <param name="after">The definitions that the cluster will have once the changes are applied.</param>
     public static JsonObject Inline(
         Definition template, ICollection<Id> changed, IReadOnlyDictionary<Id, Definition> after)
     {

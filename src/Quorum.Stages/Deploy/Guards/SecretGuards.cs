@@ -43,7 +43,7 @@ internal static class SecretGuards
                 + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
     }
 
-    /// <returns>The settings, if the cluster has TLS.</returns>
+    /// <summary>Returns the run's <c>QuorumSettings</c> if the cluster exists and uses TLS, and null otherwise.</summary>
     public static async Task<QuorumSettings?> ReadTlsAsync(GuardedRun run) =>
         await run.ClusterAsync() is null || await run.Context.Store.ReadTlsAsync(run.Cancellation) is null ? null : run.Settings;
 

@@ -51,7 +51,7 @@ public sealed record SlotChange(
 
         var leavingVoters = Words.List(voters.Intersect(Leaving));
         throw new StageException(
-            $"{Stopped} The masters would lose their quorum: {leavingVoters} would no longer vote. "
+            $"{Stopped} It would delete the volumes of too many master-eligible nodes: {leavingVoters} would no longer vote. "
                 + $"That leaves {staying} of {all} votes, and an election needs {all / 2 + 1}.",
             KeepThem);
     }
