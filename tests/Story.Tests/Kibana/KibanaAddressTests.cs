@@ -118,7 +118,8 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
             LoadBalancers = [new() { TargetGroupArn = TeamsBalancer.GroupArn, ContainerName = "kibana", ContainerPort = 5601 }],
         });
         await Lab.PassAsync(TimeSpan.FromMinutes(1));
-        Assert.Contains("Kibana's task is not registered in quorum-test-kibana", await FailsAsync("nightly", "Smoke --write-probe false"));
+        var smoke = await FailsAsync("nightly", "Smoke --write-probe false");
+        Assert.Contains("Kibana's task is not registered in the target group quorum-test-kibana", smoke);
 
         await MustAsync("deploy", "Deploy");
         Assert.Equal([TeamsBalancer.Name, "quorum-test-kibana"], await JoinedAsync());
