@@ -80,7 +80,7 @@ public sealed class SlipTests : LabScenario
             () => Assert.DoesNotContain("\n  - ", fewer.Infra),
             // The data volumes are kept, and the root volumes are deleted.
             () => Assert.Matches("\n- 210 USD a month: 3 × m6i.large\n(?s).*- 7.20 USD a month: 90 GiB of gp3 volumes\n", fewer.Infra),
-            () => Assert.Contains("takes about 10 s: 3 sets", fewer.Roll),
+            () => Assert.Contains("takes about 10 s: 3 restarts of data nodes", fewer.Roll),
             () => Assert.DoesNotMatch("(canary|restart) .*es-.2|blocked", fewer.Roll),
             () => Assert.Matches(@"1\. drain es-a2, es-b2, es-c2: \d shard copies, .*\n.*stop .*\n.*remove .*keep the volumes", fewer.Roll),
             () => Assert.Null(fewer.Refusal),

@@ -13,7 +13,7 @@ internal sealed class PriceCache(string root, string region)
 
     private readonly string _file = Path.Combine(root, ".nuke", "temp", "prices", $"{region}.json");
 
-    /// <returns>The prices that have not expired, by usage type.</returns>
+    /// <returns>The prices that have not expired, by their product's cache key.</returns>
     public Dictionary<string, ListedPrice> Read(DateTimeOffset now)
     {
         try
