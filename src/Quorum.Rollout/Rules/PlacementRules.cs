@@ -22,7 +22,10 @@ internal static class PlacementRules
     private const string ShrinkPin = Prefix + "require._id";
     private const string TierPreference = "index." + Prefix + "include._tier_preference";
 
-    /// <summary>Checks all slots that have yet to restart, so that a roll halts before it stops the first node.</summary>
+    /// <summary>
+    /// Blocks the roll if a restart would leave shard copies unassigned. All slots that have yet to restart are checked together, so that
+    /// the roll halts before it stops the first node.
+    /// </summary>
     public static Obstacle? CopiesReturn(RollView view)
     {
         if (!view.CanBeRefusedWhole) return null;
@@ -55,8 +58,8 @@ internal static class PlacementRules
     public static ConstrainedIndex? FindLacking(RollView view) =>
         Find(view, (shards, _) => shards.Any(shard => shard.Unassigned > 0));
 
-    /// <param name="matters">Returns whether to check an index. Its arguments are the index's shards, and the slots on which those shards
-    /// would violate an allocation setting.</param>
+    /// <param name="matters">Selects the indices to check. It receives an index's shards, and the slots that violate the index's allocation
+    /// settings.</param>
     private static ConstrainedIndex? Find(RollView view, Func<List<ShardView>, SlotSet, bool> matters)
     {
         if (!view.Cluster.Shards.Any(HasPlacement)) return null;

@@ -5,8 +5,8 @@ using static Quorum.Rollout.Rules.RuleAdvice;
 namespace Quorum.Rollout.Rules;
 
 /// <summary>
-/// Checks that restarted slots can still hold the shards that they held before. If a slot cannot, the cluster still turns green at first,
-/// because the shards move to nodes that have not restarted yet.
+/// Checks that a restarted slot can still hold the shards that it held before. Green health does not prove this, because Elasticsearch can
+/// move those shards to nodes that have not restarted yet.
 /// </summary>
 internal static class ShardRules
 {
@@ -16,7 +16,7 @@ internal static class ShardRules
 
     public static Obstacle? KeepsShards(RollView view, SlotSet set)
     {
-        // Halting in the middle of a rollback would leave the slots on two different revisions.
+        // Skip this rule until a rollback has finished. Halting midway would leave the slots on two different task definition revisions.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
 
         var unfit = view.Unfit & view.Up;

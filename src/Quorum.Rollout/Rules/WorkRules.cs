@@ -3,7 +3,7 @@ using static Quorum.Rollout.Rules.RuleAdvice;
 
 namespace Quorum.Rollout.Rules;
 
-/// <summary>Keeps a node stop from interrupting a snapshot or a shrink. Only work on the slots that would stop delays the roll.</summary>
+/// <summary>Rules that delay stopping a node while a snapshot or an index shrink needs the shards on that node.</summary>
 internal static class WorkRules
 {
     public const string SnapshotName = "no-snapshot-running";
@@ -30,8 +30,8 @@ internal static class WorkRules
     }
 
     /// <summary>
-    /// Tracks which backup snapshot the roll is waiting for. Regular snapshots and backups can overlap so that one is always running. To
-    /// avoid waiting forever, the roll waits for only one backup before each stop, and may interrupt the next backup.
+    /// Remembers which running backup the roll is waiting for. Before stopping nodes, the roll waits for this backup only, and may
+    /// interrupt a later one. Otherwise it could wait forever, because backups and regular snapshots can follow each other without a pause.
     /// </summary>
     public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
     {

@@ -52,7 +52,7 @@ internal sealed record TestAlarmCommand : Command
             }
             catch (Exception unread) when (unread is RefusedPortException or TransientPortException)
             {
-                // This is only a warning, because a team's own topic may be in another account, where Quorum cannot list subscribers.
+                // Only warn if the subscribers cannot be listed, because a topic that the user supplied may be in another AWS account.
                 reached.Add(topic);
                 warnings.Add((StageOutcome.Warning, $"the topic's subscribers could not be read: {unread.Message}"));
             }

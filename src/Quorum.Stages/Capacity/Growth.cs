@@ -1,9 +1,9 @@
 namespace Quorum.Capacity;
 
 /// <summary>
-/// Estimates how fast a tier's disks fill. Disk usage has a repeating sawtooth pattern and one-off jumps ("steps"), and both would distort
-/// a linear fit. Each hour is therefore compared with the same hour of the previous cycle, and the difference is called a "rise". The
-/// sawtooth cancels out, and a step distorts only a few rises.
+/// Estimates how fast a tier's disks fill. Disk usage goes up and down in a cycle, usually a day, which would distort a linear fit. Each
+/// hour is therefore compared with the same hour of the previous cycle, for example 09:00 today with 09:00 yesterday. The code calls this
+/// difference a "rise", and calls a one-off jump in usage a "step".
 /// </summary>
 internal sealed class Growth
 {
@@ -56,7 +56,8 @@ internal sealed class Growth
     public static int KnownHours(double[] hours) => hours.TakeLast(Week).Count(double.IsFinite);
 
     /// <summary>
-    /// Returns the days until disk usage first reaches the limit, assuming that the last cycle repeats and grows at the current rate.
+    /// Returns the days until disk usage first reaches the limit. The forecast assumes that the recent usage pattern, such as a daily peak,
+    /// repeats on top of steady growth.
     /// </summary>
     /// <param name="now">The bytes in use now.</param>
     public double DaysUntil(double limit, double now)
@@ -64,8 +65,8 @@ internal sealed class Growth
         if (now >= limit) return 0;
         if (PerDay <= 0) return double.PositiveInfinity;
 
-        // Cap the expected peak at the current usage plus the previous cycle's swing (maximum minus minimum). A higher past peak is assumed
-        // to come from data that has since been deleted permanently.
+        // A past peak may include data that has since been deleted for good. Therefore cap the expected peak at the current disk usage plus
+        // its normal fluctuation (maximum minus minimum).
         double[] before = [.. Cycle(1).Select(hour => hour.Bytes + hour.DaysAgo * PerDay)];
         var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
 
@@ -82,13 +83,13 @@ internal sealed class Growth
         }
     }
 
-    /// <param name="net">The average growth per cycle, including one-off jumps.</param>
+    /// <param name="net">The average growth of disk usage per cycle (usually a day), including one-off jumps.</param>
     private double RisePerCycle(double[] rises, double net)
     {
         var usual = WithoutSteps(rises);
         var rise = usual.Average();
 
-        // Each hour is compared with the same hour one cycle earlier, so one jump in usage produces a full cycle of outliers.
+        // One jump in disk usage produces many outliers. For example, if each hour is compared with the day before, it produces 24.
         var hasManySteps = rises.Length - usual.Length > MostSteps * _cycle;
         if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
 
@@ -100,8 +101,8 @@ internal sealed class Growth
     {
         var median = Median(rises);
 
-        // In a short history, one jump in usage can inflate most growth samples, and therefore their median. It cannot inflate both the
-        // first and the last sample, so the smaller of these two is the baseline.
+        // With under four days of data, one jump in disk usage can inflate most growth samples, so their median is unreliable. The jump
+        // cannot affect both the first and the last sample, so treat the smaller of the two as normal growth.
         if (_hours.Length < 2 * LeastHours)
         {
             var least = Math.Min(rises[0], rises[^1]);
@@ -113,8 +114,8 @@ internal sealed class Growth
     }
 
     /// <summary>
-    /// Returns the hourly disk usage of one cycle. Hours without data are filled from an earlier cycle, because the peak may have been in
-    /// one of those hours.
+    /// Returns the hourly disk usage during one cycle (usually a day). An hour without data is taken from an earlier cycle, so that a gap
+    /// in the metrics does not hide the peak.
     /// </summary>
     /// <param name="back">0 is the last cycle, and 1 the one before it.</param>
     private IEnumerable<(double DaysAgo, double Bytes)> Cycle(int back) => Enumerable.Reverse(_hours)
@@ -159,7 +160,7 @@ internal sealed class Growth
         var median = Median(rises);
         var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
 
-        // Add one byte, so that rounding errors do not decide which cycle length fits best.
+        // Add one byte, because the caller divides one result by another. Near zero, rounding errors would dominate that ratio.
         return 1 + distances.Sum() / rises.Length;
     }
 

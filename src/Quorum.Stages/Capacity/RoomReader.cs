@@ -61,7 +61,8 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
         var present = tier.Disks.Select(disk => disk.Slot.Name);
         string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
 
-        // A slot may lack the bytes metric for two reasons: its old start-up script reports only a percentage, or it has just joined.
+        // Find out why some slots have not reported disk usage in bytes. A slot that reports a percentage has an outdated start-up script.
+        // A slot that reports nothing has just joined.
         var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
         if (old.Length > 0)

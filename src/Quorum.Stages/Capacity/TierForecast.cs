@@ -104,7 +104,8 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         var left = DaysUntil(limit);
         if (left is null || left >= days) return false;
 
-        // If a recent deletion freed most of the growth, the forecast is unreliable. Report only a limit that is already reached.
+        // If a recent deletion freed most of the week's disk growth, the forecast is unreliable. In that case, return true only if disk
+        // usage is already at the limit.
         return left == 0 || !Growth!.MayShrinkAgain;
     }
 

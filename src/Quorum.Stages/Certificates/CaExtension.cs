@@ -26,7 +26,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     /// <summary>Replaces the CA immediately. Nodes and clients trust the new CA only after they restart.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
-        // An interrupted rotation may have left an unused next CA in SSM. Extend that CA, because it may have expired too.
+        // An interrupted CA rotation may have left its new CA in SSM. Extend that CA's validity, because it may have expired too.
         await ExtendAsync(names.NextCa, cancellation);
 
         using var created = CertificateAuthority.Create(names.ClusterName, clock.Now);

@@ -12,7 +12,7 @@ internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, Certif
 {
     public DateTimeOffset? Started { get; init; }
 
-    /// <summary>True if the slot still has its old certificate, because the second roll of a rotation has not restarted it yet.</summary>
+    /// <summary>True if a CA rotation is installing new node certificates, and this slot still has its old certificate.</summary>
     public bool HasFormerGeneration { get; init; }
 }
 
@@ -31,7 +31,8 @@ internal sealed record CertificateDates(
     public string? WhyHttpsIsUnread { get; init; }
 
     /// <summary>
-    /// The dates of the previous certificates, which a slot uses if it is rolled back. Set only during a rotation's second roll.
+    /// The dates of the old node certificates while a CA rotation installs new ones, and otherwise null. A slot that is rolled back uses
+    /// its old certificate again.
     /// </summary>
     public Signing? FormerSigned { get; init; }
 
@@ -77,12 +78,15 @@ internal sealed record CertificateDates(
         }
     }
 
-    /// <summary>The renewal label that the next deployment puts on the task definitions. A changed label restarts every slot.</summary>
+    /// <summary>
+    /// The timestamp that the next deployment puts on the task definitions as a label. It changes when the certificates are due for
+    /// renewal, which makes every slot restart and load its new certificate.
+    /// </summary>
     public string? NextRenewal => AreNodesDue ? Label(AreStale ? Now : Signed.At) : State.Renewal;
 
     public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / Parts);
 
-    /// <summary>Returns the TLS state, updated with the dates of the certificates that are now in SSM.</summary>
+    /// <summary>Returns new content for the SSM parameter <c>tls/state</c>, with the dates of the given certificates.</summary>
     public TlsState With(CertificateLife stored, int generation)
     {
         var isPrevious = generation == FormerGeneration;

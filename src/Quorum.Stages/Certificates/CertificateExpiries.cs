@@ -4,7 +4,7 @@ using Quorum.Secrets;
 
 namespace Quorum.Certificates;
 
-/// <summary>Converts the certificates' expiry dates into entries for the list of everything that expires.</summary>
+/// <summary>Lists the cluster's certificates for expiry warnings, each with its expiry date and advice on how to renew it.</summary>
 internal static class CertificateExpiries
 {
     private const string StoreANewOne = "store a new certificate in the SSM parameter that httpsCertificate specifies";

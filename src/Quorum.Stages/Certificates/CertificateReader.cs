@@ -15,8 +15,8 @@ namespace Quorum.Certificates;
 internal sealed class CertificateReader(
     RollSite site, EcsClusterReader revisions, SecretStore store, SecretNames names, IClock clock)
 {
-    /// <param name="ecs">The services of the present slots, if the caller has read them already.</param>
-    /// <returns>Null for a cluster without TLS, and while its CA is not published.</returns>
+    /// <param name="ecs">The slots' ECS services, if the caller has read them already.</param>
+    /// <returns>Null if the cluster has no TLS, or if its CA certificate is not in SSM yet.</returns>
     public async Task<CertificateDates?> ReadAsync(CancellationToken cancellation, EcsSnapshot? ecs = null)
     {
         if (await store.ReadAsync(names.TlsState, cancellation) is not { } text) return null;
@@ -25,8 +25,8 @@ internal sealed class CertificateReader(
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
         if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
 
-        // Choose the CA that signs the certificates. During a rotation, the list has the old CA first and the new CA last. The old CA signs
-        // until the rotation's second roll, so choose the first CA also if no rotation step is recorded yet.
+        // Choose the CA that signs the node certificates. During a CA rotation, the list is [old CA, new CA], and the new CA takes over in
+        // the second of the rotation's three rolls.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
         var signed = state.Signed ?? Signing.FromCa(ca);
         var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.FromCa(cas[0]) : null;

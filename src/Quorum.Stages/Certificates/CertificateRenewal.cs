@@ -15,8 +15,8 @@ internal sealed class CertificateRenewal(
     private const string Subject = "certificates";
 
     /// <summary>
-    /// How far a recorded expiry date may differ from the real date. Until the first renewal, the recorded date is only an estimate based
-    /// on the CA's dates.
+    /// How far the expiry date that Quorum assumes for a node certificate may differ from the real date. Until the first renewal, Quorum
+    /// only estimates that date from the CA's dates.
     /// </summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromDays(1);
 
@@ -28,8 +28,8 @@ internal sealed class CertificateRenewal(
     public required Action CasChanged { get; init; }
 
     /// <summary>
-    /// Compares the recorded expiry dates with the certificates in SSM, and corrects the record. The two differ if a renewal was
-    /// interrupted, if <c>tls/state</c> was lost, or if somebody stored a certificate manually.
+    /// Corrects the expiry dates in the SSM parameter <c>tls/state</c> to match the stored certificates. The dates can be wrong if a
+    /// renewal was interrupted, if that parameter was lost, or if somebody stored a certificate manually.
     /// </summary>
     public async Task<CertificateDates?> CorrectDatesAsync(CancellationToken cancellation)
     {
@@ -108,8 +108,9 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Renews the current certificates. If the CA's key is missing, the CA is replaced in one step, because nodes with expired certificates
-    /// cannot be rolled. If an unfinished rotation has already created a new CA, that CA is used, since applications may trust it already.
+    /// Renews the node certificates in SSM. If they have expired and the CA's key is missing, a new CA signs them right away, because a
+    /// gradual CA rotation needs valid certificates. The new CA is taken from an unfinished rotation if there is one, because applications
+    /// may already trust that CA.
     /// </summary>
     private async Task<CertificateDates> RestorePresentAsync(CertificateDates lives, CancellationToken cancellation)
     {
@@ -135,8 +136,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Replaces the certificates from before a CA rotation if they have expired. During the rotation's second roll, slots still use them if
-    /// they have not restarted yet or are rolled back.
+    /// Reissues the old node certificates if they expire in the middle of a CA rotation. They are still needed by slots that have not
+    /// switched to the new certificates yet, and by slots that are rolled back.
     /// </summary>
     private async Task<CertificateDates> RestorePreviousAsync(CertificateDates lives, CancellationToken cancellation) =>
         lives.FormerSigned?.Ends <= lives.Now ? await ReplaceAsync(lives, lives.FormerGeneration, cancellation) : lives;

@@ -17,8 +17,8 @@ public sealed class CertificateRotation(
     Func<string, CancellationToken, Task> roll, IClock clock)
 {
     /// <summary>
-    /// Whether the client applications have restarted and loaded the new CA. If false, and client logins exist in SSM, the rotation pauses
-    /// before the nodes switch to their new certificates.
+    /// Whether the client applications have restarted and loaded the new CA. Until they have, the rotation pauses before the nodes get
+    /// their new certificates. It does not pause if SSM has no application logins, because Quorum then knows of no clients.
     /// </summary>
     public bool ClientsRestarted { get; init; }
 
@@ -50,7 +50,7 @@ public sealed class CertificateRotation(
         return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
     }
 
-    /// <returns>The TLS state after the roll, which may have renewed certificates and recorded their new dates.</returns>
+    /// <returns>The SSM parameter <c>tls/state</c>, read again because the roll may have updated its certificate dates.</returns>
     private async Task<TlsState> RollAsync(string what, CancellationToken cancellation)
     {
         await roll(what, cancellation);
@@ -81,7 +81,8 @@ public sealed class CertificateRotation(
 
     private async Task<TlsState> DropOldAsync(TlsState state, CancellationToken cancellation)
     {
-        // If the parameter for the next CA is missing, an earlier run has already made that CA the current CA.
+        // Move the new CA from its temporary SSM parameter to the permanent one. If the temporary parameter is gone, an earlier run has
+        // already done this.
         using (var next = await NextAsync(cancellation))
         {
             if (next is not null)

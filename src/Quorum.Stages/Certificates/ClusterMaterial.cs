@@ -65,7 +65,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         return DnsNames(slot).FirstOrDefault(name => !certificate.MatchesHostname(name, allowCommonName: false));
     }
 
-    /// <summary>Returns the TLS state, or null if no certificates have been created yet.</summary>
+    /// <summary>Reads the SSM parameter <c>tls/state</c>. Returns null if no certificates have been created yet.</summary>
     public async Task<TlsState?> StateAsync(CancellationToken cancellation) =>
         await store.ReadAsync(names.TlsState, cancellation) is { } text ? TlsState.Parse(text, names.Path) : null;
 
@@ -181,7 +181,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
     private async Task<string?> SignerAsync(TlsState? state, CancellationToken cancellation)
     {
-        // During the second roll of a rotation, the current certificates are signed by the next CA.
+        // While a CA rotation installs the new node certificates, sign with the rotation's new CA.
         var pem = state?.Step == RotationStep.Certificates ? await store.ReadAsync(names.NextCa, cancellation) : null;
         return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
     }

@@ -31,7 +31,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
         ecs.CreateAsync(slot, taskDefinition, cancellation);
 
     /// <summary>
-    /// Stops a slot. A stop must not be delayed, so the certificates are checked first only if a known expiry date has passed.
+    /// Stops a slot. To avoid delaying the stop, the certificates are read again only if the previous check is out of date.
     /// </summary>
     public async ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation)
     {

@@ -23,7 +23,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
     /// </summary>
     public bool AreClientsLockedOut { get; init; }
 
-    /// <returns>The team's certificate, or null if the cluster uses its own certificates.</returns>
+    /// <returns>The HTTPS certificate that the user supplied, or null if the cluster uses the certificates that Quorum issues.</returns>
     public async Task<HttpsCertificate?> ReadAsync(string source, CancellationToken cancellation)
     {
         if (source.Length == 0) return null;
@@ -44,8 +44,8 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
 
     /// <param name="source">The SSM parameter with the team's certificate, or empty to use the certificates that Quorum issues.</param>
     /// <param name="clientsRestarted">
-    /// Whether the applications were restarted to load the new CA. If false, and applications have logins, Quorum publishes the new CA but
-    /// keeps the current certificate.
+    /// Whether the applications have restarted and loaded the new certificate's CA. Until they have, Quorum only adds that CA to the
+    /// trusted CAs in SSM, and the nodes keep their certificate. Quorum does not wait if no application has a login.
     /// </param>
     public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
     {

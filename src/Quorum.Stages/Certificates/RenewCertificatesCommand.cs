@@ -79,7 +79,7 @@ internal sealed record RenewCertificatesCommand : Command
     {
         var names = lives.ExpiredSlots;
 
-        // The recorded dates can be wrong: a node keeps its old certificate after somebody replaces it in SSM manually.
+        // Also test a real connection. If somebody replaced a certificate in SSM manually, a running node may still use the expired one.
         if (names is [] && await IsRefusedAsExpiredAsync(cluster, cancellation))
             names = [.. lives.Slots.Select(slot => slot.Slot)];
 

@@ -4,8 +4,8 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// The content of <see cref="SecretNames.TrustedCas"/>. Clients trust all CAs in it. For transport connections, nodes trust only the CAs
-/// above the divider line. Otherwise any certificate from the team's CA would let a machine join the cluster.
+/// The trusted CA certificates, as stored in the SSM parameter <see cref="SecretNames.TrustedCas"/>. Clients trust all of them. Between
+/// nodes, only the cluster's own CAs are trusted, so that a certificate from the team's HTTPS CA cannot be used to join the cluster.
 /// </summary>
 /// <param name="Cluster">The cluster's own CAs, PEM.</param>
 /// <param name="Https">The CAs of the team's HTTPS certificates, PEM; may be empty.</param>

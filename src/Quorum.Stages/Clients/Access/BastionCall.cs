@@ -6,8 +6,8 @@ using Quorum.Infra.Components;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// One run of the script on the bastion. The script prints a header line and the first chunk of the compressed response. The rest stays on
-/// the bastion for half an hour, so a lost chunk can be read again.
+/// One run of the script that sends HTTP requests from the bastion. SSM limits a command's output, so the script prints only a header line
+/// and the first chunk of the compressed response. Further chunks can be read from the bastion for half an hour.
 /// </summary>
 /// <param name="Id">A new ID for each attempt, so that a late response is not mistaken for the response to a retry.</param>
 /// <param name="Piece">Creates the call that reads the chunk at a given character offset.</param>
@@ -17,8 +17,8 @@ internal sealed record BastionCall(
     private const int CommentCharacters = 100;
 
     /// <summary>
-    /// How long a batch waits for slow reads before they are abandoned and resent. This exceeds the connection timeout, so that an
-    /// unreachable node is reported as a failure instead of being treated as slow.
+    /// How long the bastion waits for a read request in a batch. Quorum resends a slower read in a later batch. The wait is longer than the
+    /// connection timeout, so that an unreachable node is not mistaken for a slow one.
     /// </summary>
     private const int PatienceSeconds = 6;
 
@@ -26,7 +26,7 @@ internal sealed record BastionCall(
 
     public static string NewId() => Guid.NewGuid().ToString("N");
 
-    /// <param name="requests">Either several ordinary requests, or a single request of any kind.</param>
+    /// <param name="requests">The requests to send. A request that needs a secret or runs a job on the bastion must be sent alone.</param>
     public static BastionCall Of(IReadOnlyList<BastionRequest> requests, SsmAccessOptions options)
     {
         var id = NewId();
@@ -40,7 +40,7 @@ internal sealed record BastionCall(
             (string, string)[] values =
                 [("do", action), ("id", id), ("user", options.User ?? ""), ("body", packed), ("from", $"{from}")];
 
-            // The SSM document contains the same script, with the password parameter and the cluster's names built in.
+            // Quorum's own SSM document already contains the script and the cluster's settings, so pass only this call's values.
             if (options.Document is { } document) return DocumentCall.Of(document, values);
 
             (string, string)[] fixedInDocument =

@@ -10,7 +10,8 @@ namespace Quorum.Clients.Access;
 internal static class CurlScript
 {
     /// <summary>
-    /// The limit for one compressed body, and for all bodies in one command. SSM accepts 97 KB including the script and the document.
+    /// The maximum total size of the compressed request bodies in one SSM command. It leaves room for the script and the SSM document,
+    /// which also count towards SSM's limit of 97 KB.
     /// </summary>
     internal const int MaxBodyCharacters = 48 * 1024;
 

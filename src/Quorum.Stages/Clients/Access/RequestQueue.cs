@@ -10,8 +10,8 @@ internal sealed class RequestQueue(
     IClock clock)
 {
     /// <summary>
-    /// A batch is sent once no request has arrived for this long. In a new process, JIT compilation can delay requests that belong in the
-    /// same batch by tens of milliseconds.
+    /// How long to wait for another request before sending a batch. In a new process, JIT compilation can make concurrent requests arrive
+    /// tens of milliseconds apart.
     /// </summary>
     internal static readonly TimeSpan Quiet = TimeSpan.FromMilliseconds(41);
 

@@ -123,7 +123,7 @@ internal sealed class RunCommand(
         catch (Exception e) when (e is AmazonClientException or HttpRequestException or IOException
             or AmazonServiceException { StatusCode: < HttpStatusCode.BadRequest or >= HttpStatusCode.InternalServerError })
         {
-            // SendCommand has no client token, so it is unknown whether SSM accepted the command.
+            // SSM may have accepted the command despite this error. SendCommand has no idempotency token, so a retry could run it twice.
             throw new HttpRequestException(HttpRequestError.ResponseEnded, $"SSM did not respond to SendCommand: {e.Message}");
         }
     }

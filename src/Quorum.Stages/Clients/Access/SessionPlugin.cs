@@ -14,7 +14,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
 {
     public const string Name = "session-manager-plugin";
 
-    /// <summary>The setting value that disables tunnels.</summary>
+    /// <summary>The value that a user sets instead of the plugin's path to disable tunnels.</summary>
     public const string None = "none";
 
     /// <summary>
@@ -24,8 +24,8 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     private const string TokenVariable = "AWS_SSM_START_SESSION_RESPONSE";
 
     /// <summary>
-    /// From 1.2.497.0 on the plugin reads a session's token from its environment. Older versions take it as an argument, which every user
-    /// of the machine can see.
+    /// Plugin versions up to this one take the session token as an argument, which every user of the machine can see. Later versions read
+    /// the token from an environment variable.
     /// </summary>
     internal static readonly Version LastWithTheTokenInItsArguments = new(1, 2, 497, 0);
 

@@ -7,9 +7,8 @@ using Quorum.Infra.Sessions;
 namespace Quorum.Clients.Access;
 
 /// <summary>
-/// Connects to the cluster's hosts through the bastion, with one Session Manager tunnel for each host. A tunnel is
-/// opened when it is first needed, and again when it has broken. This class only makes connections, so it cannot send a
-/// request twice.
+/// Connects to the cluster's hosts through the bastion, with one Session Manager tunnel for each host. A tunnel is opened on first use, and
+/// reopened if it breaks. Reopening a tunnel never resends a request.
 /// </summary>
 /// <param name="plugin">The Session Manager plugin, or null when this machine has none.</param>
 internal sealed class SessionTunnels(
@@ -125,7 +124,7 @@ internal sealed class SessionTunnels(
     /// <summary>Terminates all sessions, and waits until their plugins have exited.</summary>
     public void Dispose()
     {
-        // Use a second thread only if there are tunnels to wait for, because in-memory test scenarios run on a single thread.
+        // If there are no tunnels to close, stay on this thread. The in-memory tests must run on a single thread.
         var ending = _hosts.Count == 0 ? EndAllAsync() : Task.Run(EndAllAsync);
         ending.GetAwaiter().GetResult();
     }
@@ -297,7 +296,7 @@ internal sealed class SessionTunnels(
         catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
             or IOException or OperationCanceledException)
         {
-            // Safe to ignore: the tunnel closes with the plugin, and AWS closes the session after its idle timeout.
+            // Ignore a failed TerminateSession call. The tunnel closes when the plugin exits, and AWS terminates an idle session itself.
         }
     }
 }

@@ -15,8 +15,8 @@ namespace Quorum.Access;
 public sealed record SsmAccessOptions(string? User, string? PasswordParameter, string? CaParameter)
 {
     /// <summary>
-    /// The SSM document to run, which can send requests only as <see cref="User"/>. If null, AWS-RunShellScript runs a script that
-    /// specifies the user.
+    /// The name of a restricted SSM document that sends requests as <see cref="User"/>. If null, Quorum sends its own script with
+    /// AWS-RunShellScript.
     /// </summary>
     public string? Document { get; init; }
 
@@ -137,7 +137,7 @@ public sealed class SsmAccess : HttpMessageHandler
             }
             catch (HttpRequestException lost)
             {
-                // Never report this as a connection error, because the requests have already been sent to Elasticsearch.
+                // Elasticsearch has already received the requests. Do not report a connection error, which would make callers resend them.
                 throw new HttpRequestException(HttpRequestError.ResponseEnded, $"a part of the response is missing: {lost.Message}");
             }
         }

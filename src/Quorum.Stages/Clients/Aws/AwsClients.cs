@@ -104,8 +104,8 @@ public sealed partial class AwsClients : IDisposable
     internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
 
     /// <summary>
-    /// Creates a signing HTTP client for one write request. The command runner is notified first. The request is not sent if this run's
-    /// lock on the cluster may have expired.
+    /// Announces that this run is about to change AWS, then creates an HTTP client that signs one write request. The client does not send
+    /// the request if this run's lock on the cluster may have expired.
     /// </summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {

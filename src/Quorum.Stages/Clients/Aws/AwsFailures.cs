@@ -5,10 +5,10 @@ using Quorum.Rollout;
 
 namespace Quorum.Clients.Aws;
 
-/// <summary>Classifies failures of AWS clients: those that may pass when the call is repeated, and those that will not.</summary>
+/// <summary>Classifies failed AWS calls as transient (a retry may succeed) or permanent.</summary>
 internal static class AwsFailures
 {
-    /// <summary>With the last one, somebody else writes the same parameter at this moment.</summary>
+    /// <summary>The error codes that count as throttling. TooManyUpdates means concurrent writes to one SSM parameter.</summary>
     private static readonly string[] Throttling =
     [
         "Throttl", "TooManyRequests", "RequestLimitExceeded", "LimitExceeded.Rate", "SlowDown", "PriorRequestNotComplete", "TooManyUpdates",
@@ -29,7 +29,7 @@ internal static class AwsFailures
         }
         catch (AmazonServiceException e)
         {
-            // Only the service's message, never the request, which may hold a secret.
+            // Leave the request out of the error message, because the request may contain a secret.
             var text = $"{what}: {e.ErrorCode ?? e.GetType().Name}: {e.Message}";
             throw IsTransient(e) ? new TransientPortException(text, e) : new RefusedPortException(text, e);
         }
@@ -43,9 +43,9 @@ internal static class AwsFailures
         }
     }
 
-    /// <summary>Runs some calls; a classified failure of one becomes what a person can act on.</summary>
-    /// <param name="what">What could not be done.</param>
-    /// <param name="rights">The calls that were needed, as a policy names them.</param>
+    /// <summary>Runs AWS calls. If a call fails, throws an error with advice for the user.</summary>
+    /// <param name="what">The start of the error message, such as "The slots' tasks could not be read".</param>
+    /// <param name="rights">The IAM actions that the calls need, such as <c>ecs:ListTasks</c>.</param>
     /// <exception cref="StageException">A call failed.</exception>
     public static async Task<T> Explain<T>(string what, string rights, Func<Task<T>> calls)
     {
@@ -59,8 +59,8 @@ internal static class AwsFailures
         }
     }
 
-    /// <summary>Runs some calls whose answer nothing depends on.</summary>
-    /// <returns>What <paramref name="otherwise"/> makes of a classified failure.</returns>
+    /// <summary>Runs AWS calls that are allowed to fail.</summary>
+    /// <returns>The result of the calls, or the result of <paramref name="otherwise"/> if a call fails.</returns>
     public static async Task<T> OrElse<T>(Func<Exception, T> otherwise, Func<Task<T>> calls)
     {
         try
@@ -73,8 +73,8 @@ internal static class AwsFailures
         }
     }
 
-    /// <summary>What to do about a classified failure. Mentions rights only when the service refused the call.</summary>
-    /// <param name="rights">The calls that were needed, as a policy names them.</param>
+    /// <summary>Returns advice for a failed AWS call. The advice mentions permissions only if AWS refused the call.</summary>
+    /// <param name="rights">The IAM actions that the call needs, such as <c>ecs:ListTasks</c>.</param>
     public static string WayOut(Exception classified, string rights) => classified switch
     {
         RefusedPortException { InnerException: AmazonServiceException failure } when HasAny(failure.ErrorCode, InvalidRequest) =>
@@ -86,21 +86,21 @@ internal static class AwsFailures
             + "again: the command continues where it stopped",
     };
 
-    /// <summary>AWS has not carried the call out, because too many like it came.</summary>
+    /// <summary>Returns true if AWS rejected the call because of a rate limit. Such a call had no effect.</summary>
     public static bool IsThrottling(AmazonServiceException e) => IsThrottling(e.StatusCode, e.ErrorCode);
 
-    /// <param name="error">The error's code, or an answer that has it.</param>
+    /// <param name="error">The AWS error code, or a response body that contains the code.</param>
     public static bool IsThrottling(HttpStatusCode status, string? error) =>
         status == HttpStatusCode.TooManyRequests || HasAny(error, Throttling);
 
-    /// <summary>Whether asking again may help: the service throttles, is out of order, or is not consistent yet.</summary>
+    /// <summary>Returns true if a retry may succeed: the cause is throttling, an outage or eventual consistency.</summary>
     public static bool IsTransient(AmazonServiceException e) =>
         e.StatusCode == 0
         || (int)e.StatusCode >= (int)HttpStatusCode.InternalServerError
         || e.StatusCode is HttpStatusCode.RequestTimeout
         || IsThrottling(e)
         || HasAny(e.ErrorCode, OutOfOrder)
-        // A service that was just created or deleted may not be visible everywhere yet.
+        // ECS is eventually consistent, so these errors can occur just after an ECS service is created or deleted.
         || e.ErrorCode is "ServiceNotFoundException" or "ServiceNotActiveException";
 
     private static bool HasAny(string? text, string[] marks) =>

@@ -35,7 +35,7 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
         return answer.VersioningConfig?.Status == VersionStatus.Enabled;
     }
 
-    /// <summary>Returns the repositories in a folder, each with the time at which Elasticsearch last changed it.</summary>
+    /// <summary>Returns the snapshot repositories in an S3 folder, each with the time at which Elasticsearch last changed it.</summary>
     public async Task<Dictionary<string, DateTimeOffset>> RepositoriesInAsync(string folder, CancellationToken cancellation)
     {
         var found = new Dictionary<string, DateTimeOffset>();
@@ -50,7 +50,8 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
     }
 
     /// <summary>
-    /// Lists only the first 1,000 names. The bucket gains a repository each time the cluster is recreated, so one page is enough.
+    /// Lists the first 1,000 names under an S3 prefix. That is enough to find all snapshot repositories, because a repository is added only
+    /// when the cluster is recreated.
     /// </summary>
     private Task<ListObjectsV2Response> ListAsync(string prefix, CancellationToken cancellation)
     {
