@@ -16,7 +16,7 @@ public static class InfraProgram
     internal static Assembly? OfTheBuild { get; } = LoadProgramOfTheBuild();
 
     /// <summary>
-    /// Defines the cluster and the calling program's <see cref="IOwnResources"/> for Pulumi's engine.
+    /// Runs the Pulumi program. It defines the cluster, then adds the resources of your <see cref="IOwnResources"/> classes.
     /// </summary>
     /// <returns>The exit code.</returns>
     public static Task<int> RunAsync() =>
@@ -44,7 +44,7 @@ public static class InfraProgram
     internal static async Task<IDictionary<string, object?>> DefineAsync(
         InfraConfig config, ComponentResourceOptions? options, IReadOnlyList<IOwnResources> team)
     {
-        // The team's transformations run first, so that the graph export sees the transformed resources.
+        // Run the team's Pulumi transformations before Quorum's own, so that the stack's JSON export includes the team's changes.
         options ??= new();
         foreach (var (place, own) in team.Index())
             options.ResourceTransformations.Insert(place, resource => own.Transform(config, resource));

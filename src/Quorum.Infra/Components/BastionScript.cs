@@ -6,11 +6,13 @@ namespace Quorum.Infra.Components;
 internal static class BastionScript
 {
     /// <summary>
-    /// The maximum size of one chunk of output. SSM keeps 24,000 characters of a command's output, including our header line.
+    /// The maximum size of one chunk of the bastion script's output. The chunk and its header line must fit within the 24,000 characters
+    /// that SSM keeps of a command's output.
     /// </summary>
     public const int PieceCharacters = 20_000;
 
-    /// <param name="job">The name of a file in <c>BastionScript/</c> to append, or null for plain requests.</param>
+    /// <param name="job">An additional script from <c>BastionScript/</c>, such as "digest". Null if the command only sends HTTP
+    /// requests.</param>
     /// <param name="values">The script's variables. No value may hold a quote, a backslash or a line break.</param>
     public static string Text(string? job, params IEnumerable<(string Name, string Value)> values)
     {

@@ -146,7 +146,7 @@ public sealed class Cluster : ComponentResource
         return amis;
     }
 
-    // The lookup can fail, because a slot that is being removed may have an instance type that is no longer supported.
+    // An unknown instance type counts as x86. A slot that is being removed may still have a type that Quorum no longer supports.
     private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
 
     private Pulumi.Aws.Ecs.Cluster AddEcsCluster()

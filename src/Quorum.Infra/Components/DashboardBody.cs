@@ -11,7 +11,8 @@ internal static class DashboardBody
     public static string Of(
         InfraConfig config, IEnumerable<(string Metric, string Statistic, string Dimensions)> graphs)
     {
-        // Each search or indexing operation on a shard is one metric sample, whose value is the duration. See put_work in report.sh.
+        // In the SearchTime and IndexingTime metrics, SampleCount is the number of shard operations and Average is their mean duration. The
+        // function put_work in report.sh publishes both metrics.
         (string Title, string Expression)[] shown =
         [
             ("Shard searches a second", $"{Search("Cluster", "SearchTime", "SampleCount")} / {Period}"),

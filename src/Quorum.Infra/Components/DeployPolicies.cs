@@ -52,7 +52,7 @@ internal static class DeployPolicies
                 ("Null", "ecs:compute-compatibility", ["false"])),
             Allow("TasksRunWithTheseTwoRoles", "iam:PassRole", [executionRole, taskRole],
                 ("StringEquals", "iam:PassedToService", ["ecs-tasks.amazonaws.com"])),
-            // Only the deploy role can read the CA's key, because only the pipeline creates certificates and passwords.
+            // Only the deploy role can read the CA's private key, because only the pipeline issues certificates.
             Allow("TheCasKeyIsForTheDeployRoleAlone", "ssm:DeleteParameter GetParameter PutParameter",
                 [config.Arn("ssm", $"parameter{config.CaPath}/*")]),
             Allow("ParametersOfThisClusterOnly", "ssm:GetParameter GetParameters GetParametersByPath",
@@ -71,7 +71,7 @@ internal static class DeployPolicies
         var name = config.HttpsCertificate;
         if (name.Length == 0) yield break;
 
-        // The role can already read every parameter under the cluster's own path.
+        // A certificate under the cluster's own SSM path needs no extra permission. The deploy role can already read that path.
         if (name.StartsWith($"{config.ParameterPath}/", StringComparison.Ordinal)) yield break;
 
         yield return Allow("TheTeamsCertificate", "ssm:GetParameter", [config.Arn("ssm", $"parameter{name}")]);
@@ -118,8 +118,8 @@ internal static class DeployPolicies
         // or the passwords of the superuser and the deploy user.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
-        // Plan needs GetParametersByPath to list the versions of secure settings. That action can also return decrypted values, and the
-        // AWS-managed key lets any caller decrypt. Decryption must therefore be denied explicitly.
+        // Plan calls GetParametersByPath to list the versions of secure settings, but must not see their values. With an AWS-managed KMS
+        // key, that call can also decrypt the values, so deny decryption explicitly.
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,
@@ -193,16 +193,16 @@ internal static class DeployPolicies
             [config.Arn("ec2", "instance/*")], NoShell,
             ("StringEquals", "ssm:resourceTag/quorum:cluster", [config.ClusterName]),
             ("StringLike", "ssm:resourceTag/quorum:slot", ["es-*"])),
-        // Limit the role to its own SSM sessions. The condition compares a session tag with aws:userid, because the session ID does not
-        // begin with that value.
+        // Let callers resume and terminate only their own SSM sessions. A session's ARN does not contain the caller's aws:userid, so the
+        // condition identifies the owner by a tag on the session.
         Allow("ItsOwnSessions", "ssm:ResumeSession TerminateSession", [config.Arn("ssm", "session/*")],
             ("StringLike", "ssm:resourceTag/aws:ssmmessages:session-id", ["${aws:userid}*"])),
         Allow("AChannelNeedsItsSessionsToken", "ssmmessages:OpenDataChannel", [config.Arn("ssm", "session/*")]),
     ];
 
     /// <summary>
-    /// An IAM condition that forbids shell sessions. StartSession opens a shell if the caller specifies no document. This condition makes
-    /// AWS check the caller's permission for the default shell document, which AWS may otherwise skip.
+    /// An IAM condition that blocks shell sessions. Without it, a caller could get a shell by calling ssm:StartSession with no document.
+    /// With it, AWS requires permission for the default shell document, which the workflows' roles do not have.
     /// </summary>
     private static (string, string, string[]) NoShell => ("BoolIfExists", "ssm:SessionDocumentAccessCheck", ["true"]);
 

@@ -15,7 +15,7 @@ namespace Quorum.Infra.Components;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Discovery : Part
 {
-    /// <summary>The names of two SSM parameters under the cluster's parameter path.</summary>
+    /// <summary>The names of the SSM parameters that list the seed hosts and the initial master nodes.</summary>
     internal const string SeedHosts = "seed-hosts", InitialMasters = "initial-masters";
 
     private const int DeregistrationSeconds = 30, HealthSeconds = 10, HealthCount = 2, DrainingSeconds = 300;
@@ -78,7 +78,7 @@ public sealed class Discovery : Part
             Records = $"{StartOfAuthority} {MissingNameSeconds}",
             AllowOverwrite = true,
         };
-        // Route 53 deletes this record only together with its zone.
+        // Pulumi must not try to delete the SOA record. Route 53 removes it only when the hosted zone is deleted.
         return new("dns-authority", args, new() { Parent = this, RetainOnDelete = true });
     }
 

@@ -4,9 +4,7 @@ using Pulumi.Aws.Ec2;
 
 namespace Quorum.Infra.Components;
 
-/// <summary>
-/// Adds interface endpoints to every private subnet, so that slots reach the services a roll needs without NAT.
-/// </summary>
+/// <summary>Adds VPC interface endpoints, so that the slots can reach ECR, ECS, CloudWatch Logs and SSM without a NAT gateway.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Endpoints : Part
 {

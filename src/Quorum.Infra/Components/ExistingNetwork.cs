@@ -32,7 +32,7 @@ internal sealed class ExistingNetwork
         return given;
     }
 
-    /// <summary>Records a problem for each unmet requirement, or a single problem if the lookup fails.</summary>
+    /// <summary>Checks an existing VPC or subnet. Reports each requirement that it does not meet, or that it cannot be read.</summary>
     private async Task CheckAsync(string key, string id, Func<Task<List<string>>> inspect)
     {
         try
@@ -42,7 +42,7 @@ internal sealed class ExistingNetwork
         }
         catch (Exception failure)
         {
-            // The provider's message shows whether the resource is missing or access was denied.
+            // Include Pulumi's error message, which shows whether the VPC or subnet does not exist or access was denied.
             Problems.Add(new(key, id, $"the resource cannot be read: {failure.Message}"));
         }
     }
@@ -91,7 +91,7 @@ internal sealed class ExistingNetwork
         return await HasPrivateNamesAsync(anyAvailable) is true;
     }
 
-    /// <returns>Null when there is no such endpoint.</returns>
+    /// <returns>Whether the VPC endpoint has private DNS enabled. Null if no endpoint matches, and true if several match.</returns>
     private static async Task<bool?> HasPrivateNamesAsync(GetVpcEndpointArgs wanted)
     {
         // The provider can only look up exactly one endpoint. It throws when it finds none or several.

@@ -97,7 +97,8 @@ public sealed class Firewall : Part
 
     private SecurityGroup AddKibanaBalancer()
     {
-        // The name "kibana-balancer" could collide with the balancer group of a cluster whose name ends with "-kibana".
+        // Do not name this security group "kibana-balancer". Two clusters named "shop" and "shop-kibana" would then both have a security
+        // group named "shop-kibana-balancer".
         var balancer = Group("kibana-address", "Load balancer of Kibana");
         Between("address-kibana", balancer, Kibana!, KibanaComponent.Port, "Kibana from its load balancer");
         Between("clients-address", Clients, balancer, HttpsPort, "Kibana HTTPS from the clients of the cluster");

@@ -90,8 +90,8 @@ public sealed class GitHubTrust : Part
         [
             $"environment:{NightlyEnvironment}",
             $"ref:refs/heads/{Config.GitHubBranch}",
-            // Also trust the GitHub environment for deployments, because refresh.yml runs there to read the region. This grants nothing
-            // new: that environment can assume the deploy role, which has all permissions of this read-only role.
+            // The workflow refresh.yml runs in the same GitHub environment as deployments, because it reads the AWS region from there.
+            // Letting that environment assume the read-only role is safe: it can already assume the more powerful deploy role.
             $"environment:{Config.GitHubEnvironment}",
         ];
         if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");

@@ -80,15 +80,13 @@ public sealed class Observability : Part
     public LogGroup Logs { get; }
 
     /// <summary>
-    /// The log group's ARN, computed from its name. The resource's ARN output is avoided, because it is unknown while Pulumi plans to
-    /// recreate a deleted log group. Pulumi would then plan to update every IAM policy that uses the ARN, which only an administrator may
-    /// do.
+    /// The log group's ARN, built from its name so that it is known before the log group exists. With an unknown ARN, recreating a deleted
+    /// log group would make Pulumi plan changes to IAM policies. Only an administrator may apply such changes.
     /// </summary>
     internal string LogsArn => Config.Arn("logs", $"log-group:{Config.LogGroup}");
 
     /// <summary>
-    /// Returns the IAM pattern for the cluster's alarm names. Cluster names cannot contain a slash, so the pattern cannot match another
-    /// cluster's alarms.
+    /// Returns the IAM pattern <c>CLUSTER/*</c>. It matches only this cluster's alarms, because no cluster name contains a slash.
     /// </summary>
     public static string AlarmNames(InfraConfig config) => $"{config.ClusterName}/*";
 
@@ -103,8 +101,8 @@ public sealed class Observability : Part
     }
 
     /// <summary>
-    /// Returns the alarms for overdue snapshots and backups. The <c>snapshot-age</c> alarm is still needed, because these alarms do not
-    /// fire when their metric is missing.
+    /// Returns the alarms <c>snapshot-late</c> and <c>backup-late</c>, if they apply. Both ignore missing data. A separate alarm,
+    /// <c>snapshot-age</c>, fires if the cluster stops reporting the age of its last snapshot.
     /// </summary>
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {

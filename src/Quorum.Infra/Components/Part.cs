@@ -133,7 +133,7 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             HealthCheckType = "EC2",
             HealthCheckGracePeriod = GracePeriodSeconds,
             DefaultInstanceWarmup = WarmupSeconds,
-            // Do not wait for the instance. A slot that is still waiting for its volume could otherwise block all other slots.
+            // Do not make Pulumi wait for the instance to start. One delayed instance could otherwise block the entire stack update.
             WaitForCapacityTimeout = "0",
             Tags = [.. groupTags],
         };

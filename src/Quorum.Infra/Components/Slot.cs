@@ -80,8 +80,8 @@ public sealed class Slot : Part
         var args = OneInstance(GroupName, template, subnet, SlotTags(Spec.Name));
         if (Spec.State == SlotState.Removed) (args.MinSize, args.DesiredCapacity) = (0, 0);
 
-        // An Auto Scaling group that already uses Spot stays on Spot here. Switching it to On-Demand would make Auto Scaling replace the
-        // instance outside a roll.
+        // A stack update must not switch an Auto Scaling group from Spot to On-Demand. Auto Scaling would replace the running instance
+        // without the safety checks of a roll.
         var staysOnSpot = Config.Kept.OnSpot?.Contains(Spec.Name) == true;
         var fallbacks = Config.FallbacksOf(Spec.InstanceType);
         if (staysOnSpot || fallbacks.Count > 0)
@@ -140,8 +140,8 @@ public sealed record SlotContext(
     Func<string, string> AmiOf)
 {
     /// <summary>
-    /// The routes, rules and policies that must exist before an instance boots. An agent that starts without them
-    /// sleeps for up to 30 minutes before it tries again.
+    /// The routes, security group rules and IAM policies that must exist before an instance boots. If an AWS agent on the instance cannot
+    /// connect at boot, it waits up to 30 minutes before it retries.
     /// </summary>
     internal Resource[] BeforeTheFirstBoot { get; init; } = [];
 }

@@ -56,8 +56,8 @@ internal sealed class StatePermissions(InfraConfig config, string stack)
         ];
     }
 
-    /// <summary>Parses <c>scheme://name?region=…</c>.</summary>
-    /// <returns>Null for a URL with another scheme, which needs no AWS permissions.</returns>
+    /// <summary>Returns the name and region in a URL such as <c>s3://my-state?region=eu-west-1</c>.</summary>
+    /// <returns>Null if the URL does not begin with the given scheme.</returns>
     private static (string Name, string Region)? Parse(InfraConfig config, string url, string scheme)
     {
         if (!url.StartsWith(scheme, StringComparison.Ordinal)) return null;

@@ -1,7 +1,8 @@
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// The bucket of the second snapshot repository. It belongs to no stack, so that it survives the loss of the cluster's region or account.
+/// The S3 bucket for backups, which are snapshots in a second repository. The bucket is created outside the Pulumi stack, so it can be in a
+/// different region or account than the cluster.
 /// </summary>
 internal sealed record BackupBucket(string Name, string Region)
 {
@@ -13,8 +14,8 @@ internal sealed record BackupBucket(string Name, string Region)
     public static BackupBucket? Parse(string text) => text.Split('@') is [var name, var region] ? new(name, region) : null;
 
     /// <summary>
-    /// Returns the prefix of a cluster's backup folder. The cluster's UUID follows the prefix. A cluster's role can write only under its
-    /// own prefix, so a cluster in another account or region cannot change these backups.
+    /// Returns the S3 prefix of a cluster's backups: <c>CLUSTER/ACCOUNT-REGION-</c>. The caller appends the cluster's UUID. Each cluster
+    /// can write only under its own prefix, so clusters that share a bucket cannot change each other's backups.
     /// </summary>
     public static string FolderStart(string cluster, string account, string region) => $"{cluster}/{account}-{region}-";
 }

@@ -29,7 +29,10 @@ public sealed partial record InfraConfig
 
     internal KeptSlots Kept => Config.KeptSlots.Read(KeptSlots) ?? throw new InfraConfigException(Validate());
 
-    /// <summary>The instance type that determines which processor architecture <see cref="AmiId"/> is assumed to have.</summary>
+    /// <summary>
+    /// The instance type of the first slot in the content tier. Quorum assumes that <see cref="AmiId"/> was built for this type's
+    /// architecture (x86 or ARM).
+    /// </summary>
     internal string AmiInstanceType =>
         Slots.FirstOrDefault(slot => NodeRole.IsInTier(slot.Roles, NodeRole.Content))?.InstanceType ?? InstanceType;
 

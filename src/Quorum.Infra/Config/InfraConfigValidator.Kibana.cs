@@ -1,6 +1,6 @@
 namespace Quorum.Infra.Config;
 
-// The rules for Kibana's address.
+// Validates the options for Kibana's host name, certificate and load balancer.
 internal static partial class InfraConfigValidator
 {
     internal const string HostName = @"^(?=.{1,253}\z)((?!-)[a-z0-9-]{1,63}(?<!-)\.)+[a-z][a-z0-9-]{0,62}(?<!-)\z";

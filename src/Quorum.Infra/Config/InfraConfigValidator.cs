@@ -18,7 +18,8 @@ internal static partial class InfraConfigValidator
     private const int ArnRegion = 3, ArnAccount = 4;
 
     /// <summary>
-    /// The limits for restoreFrom. The permissions boundary lists every source bucket, and IAM limits that policy to 6144 characters.
+    /// Limits the number and length of the bucket paths in the restoreFrom option. Each path is written into the permissions boundary,
+    /// which IAM limits to 6144 characters.
     /// </summary>
     private const int MaxRestoreSources = 2, MaxSourceBesideBackup = 128;
 
@@ -73,7 +74,7 @@ internal static partial class InfraConfigValidator
         .Concat(BootScript.Problems(config))
         .Concat(NodeGroupRules.Problems(config));
 
-    /// <returns>A description of a suitable instance type, or null if Elasticsearch can run on the given type.</returns>
+    /// <returns>Null if Elasticsearch can run on the instance type. Otherwise, advice on which type to use instead.</returns>
     public static string? WhyNoNodeType(string type) => InstanceTypes.Find(type) switch
     {
         null => InstanceTypes.Instead(type),

@@ -121,8 +121,8 @@ public static class InstanceTypes
     }
 
     /// <summary>
-    /// Returns a conservative estimate of an instance type's baseline EBS bandwidth in MiB/s. The estimate uses the lowest per-vCPU
-    /// baseline that AWS publishes for the family. Network bandwidth is higher, so EBS is the limit.
+    /// Estimates an instance type's baseline EBS bandwidth in MiB/s, from the lowest per-vCPU figure that AWS publishes for its family.
+    /// Network bandwidth is ignored, because it is higher than EBS bandwidth.
     /// </summary>
     internal static int BandwidthOf(string type)
     {

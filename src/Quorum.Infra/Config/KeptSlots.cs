@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Quorum.Infra.Config;
 
-/// <summary>The state that the stack carries over from its last update while slots are added, changed or removed.</summary>
+/// <summary>Lists the old slots, volumes and slot settings that the Pulumi stack must keep until a change is complete.</summary>
 /// <param name="Leaving">Slots that were removed from the configuration, but whose shards have not all moved away yet.</param>
 /// <param name="Volumes">Removed slots whose volumes are kept until a user allows their deletion.</param>
 /// <param name="Seeds">Slots that are losing the master role. They remain seed hosts, because they may still run as masters.</param>
@@ -20,7 +20,8 @@ internal sealed record KeptSlots(
     };
 
     /// <summary>
-    /// Each zone's index in the subnet address plan, by zone letter. Null if the indices match the order of the zone list.
+    /// Maps each zone letter to the number that selects its subnets' CIDR blocks. Null if each zone's number is simply its position in the
+    /// zoneLetters option.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SortedDictionary<string, int>? Places { get; init; }
@@ -66,14 +67,14 @@ internal sealed record KeptSlots(
             : JsonSerializer.Serialize(this, Format);
 
     /// <summary>
-    /// Returns whether a slot has an Auto Scaling group. A removed slot normally has none. If the cluster is leaving the slot's zone, the
-    /// group is only scaled to zero, because the zone may be down and AWS may be unable to delete the group.
+    /// Returns whether a slot has an Auto Scaling group. Removing a slot deletes its group, unless the cluster is leaving the slot's entire
+    /// zone. In that case the group is kept with zero instances, because deleting it could fail while the zone is down.
     /// </summary>
     public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
 
     /// <summary>
-    /// Returns whether a slot is in the zone that the cluster is leaving. Returns false for a slot without an instance type. Such a slot
-    /// only represents a volume that the stack's outputs do not list, and it never had an Auto Scaling group in this stack.
+    /// Returns whether a slot is in the availability zone that the cluster is leaving. An entry without an instance type does not count,
+    /// because it describes a leftover volume rather than a real slot.
     /// </summary>
     public bool IsInPreviousZone(SlotSpec slot) =>
         FormerZone is { } previous && slot.Zone.EndsWith(previous.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;

@@ -6,8 +6,8 @@ using static Quorum.Infra.Config.InfraConfigValidator;
 namespace Quorum.Infra.Config;
 
 /// <summary>
-/// A group of identically configured slots. A null property defaults to the cluster-wide setting. Each settable property is a JSON key,
-/// whose type and range are used by both the parser and the JSON schema.
+/// A group of identically configured slots, as declared in the NodeGroups setting. A null property defaults to the cluster-wide setting.
+/// The JSON parser and schema are both derived from this type's settable properties.
 /// </summary>
 internal sealed record NodeGroup
 {
@@ -28,7 +28,7 @@ internal sealed record NodeGroup
     public IReadOnlyList<string>? Roles { get; init; }
     [Range(1, MaxSlots / ZoneCount)] public int? PerZone { get; init; }
 
-    /// <summary>The total number of slots in all zones. If it does not divide evenly, the first zones get one slot more.</summary>
+    /// <summary>The group's total number of slots, spread over the zones in order. For example, 4 is split into 2, 1 and 1.</summary>
     [Range(1, MaxSlots)] public int? Count { get; init; }
     public string? InstanceType { get; init; }
     [Range(MinVolume, MaxVolume)] public int? VolumeSize { get; init; }
@@ -71,7 +71,7 @@ internal sealed record NodeGroup
         if (PerZone is { } perZone) return perZone;
         if (Name == Master) return 1;
 
-        // Clamp the value, because the validator lists the slots even when SlotsPerZone is out of range.
+        // SlotsPerZone may be negative or huge here, because this code also runs while the configuration is being validated.
         return Math.Clamp(config.SlotsPerZone, 0, MaxSlots);
     }
 

@@ -158,7 +158,7 @@ internal sealed class NodeGroupReader
             var kind = member.Value.ValueKind;
             var value = kind == JsonValueKind.String ? member.Value.GetString()! : member.Value.GetRawText();
 
-            // Elasticsearch reads a setting from an environment variable only if its name has this form.
+            // Node attributes are passed as environment variables. Elasticsearch reads them only if their names are in lower case.
             if (!Is(name, "[a-z][a-z0-9_]{0,63}"))
                 Refuse($"{path}.{name}", "expected a name of up to 64 lower-case letters, digits and _");
             else if (name == "zone")

@@ -19,7 +19,8 @@ internal sealed class OptionAttribute(string meaning) : Attribute
     public string? Needs { get; init; }
 
     /// <summary>
-    /// A regular expression for the plus signs that separate list items. Needed only if an item can itself contain a plus sign.
+    /// A regular expression that decides at which plus signs a list is split. Needed only if an item can contain a plus sign, as in the
+    /// email address <c>ops+alarms@example.org</c>.
     /// </summary>
     [StringSyntax(StringSyntaxAttribute.Regex)]
     public string? SeparatingPlus { get; init; }
@@ -31,8 +32,8 @@ internal sealed class OptionAttribute(string meaning) : Attribute
     public bool ByPipeline { get; init; }
 
     /// <summary>
-    /// Whether the JSON export of the resources omits this key unless it is set. Adding such a key to Quorum does not change the export of
-    /// clusters that do not use it.
+    /// Whether this option is left out of the stack's JSON export while it has its default value. This lets a release add an option without
+    /// changing the exports of existing clusters.
     /// </summary>
     public bool Quiet { get; init; }
 }

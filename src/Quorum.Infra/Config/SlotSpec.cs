@@ -25,20 +25,20 @@ public sealed record SlotSpec(
     public const string CoordinatingOnly = "coordinating_only";
 
     /// <summary>
-    /// IAM patterns for slot names without a group, such as es-a1 and es-a10. They avoid the * wildcard, which would give the cluster
-    /// "quorum" permissions on the slots of a cluster named "quorum-es".
+    /// IAM patterns for slot names such as es-a1 and es-a10. The pattern es-* would be too broad: the cluster "shop" would get access to
+    /// shop-es-*, which includes the slots of a different cluster named "shop-es".
     /// </summary>
     public static readonly IReadOnlyList<string> NamePatterns = ["es-??", "es-???"];
 
-    /// <summary>The name that the image pre-pull task uses instead of a slot name.</summary>
+    /// <summary>The suffix of the ECS task family <c>CLUSTER-pull</c>, whose tasks download the image before a roll.</summary>
     public const string ImagePull = "pull";
 
     public string Group { get; init; } = NodeGroup.Data;
 
-    /// <summary>The value for this slot's volume, or 0 to use the cluster-wide setting.</summary>
+    /// <summary>The IOPS of the slot's data volume, or 0 to use the cluster-wide setting.</summary>
     public int VolumeIops { get; init; }
 
-    /// <inheritdoc cref="VolumeIops"/>
+    /// <summary>The throughput of the slot's data volume in MiB/s, or 0 to use the cluster-wide setting.</summary>
     public int VolumeThroughput { get; init; }
 
     /// <summary>The heap size in MiB. If null, the image's JVM options or Elasticsearch's default apply.</summary>
@@ -60,9 +60,9 @@ public sealed record SlotSpec(
     internal bool HasNewProcessor { get; init; }
 
     /// <summary>
-    /// Returns the name of a slot's Auto Scaling group, launch template and task family. The name is CLUSTER_SLOT if the slot's name
-    /// includes a node group, and CLUSTER-SLOT otherwise. Cluster names cannot contain an underscore, so the IAM pattern CLUSTER_* never
-    /// matches another cluster's resources.
+    /// Returns the name of a slot's Auto Scaling group, launch template and task family, such as <c>shop-es-a1</c>. Slots of a named node
+    /// group use an underscore: <c>shop_es-hot-a1</c>. No cluster name contains an underscore, so the IAM pattern <c>shop_*</c> matches
+    /// only the cluster "shop".
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
 

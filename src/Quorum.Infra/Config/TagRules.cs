@@ -34,7 +34,7 @@ internal static partial class TagRules
     /// <summary>Returns the keys of Quorum's own tags and of the tags that the team has configured.</summary>
     public static IEnumerable<string> KeysOf(InfraConfig config) => OfQuorum.Concat(config.Tags.Keys);
 
-    /// <param name="pattern">An item of <see cref="InfraConfig.IgnoreTags"/>.</param>
+    /// <param name="pattern">An exact tag key, or a prefix followed by an asterisk, such as <c>backup:*</c>.</param>
     public static bool Covers(string pattern, string key) =>
         pattern.EndsWith('*') ? key.StartsWith(pattern[..^1], StringComparison.Ordinal) : key == pattern;
 

@@ -38,8 +38,8 @@ public static class GraphExport
             config, stack, options => InfraProgram.DefineAsync(config, options, InfraProgram.OwnResourcesOf(InfraProgram.OfTheBuild)));
     }
 
-    /// <param name="program">The Pulumi program. It must put every resource under one component that it creates with the given
-    /// options.</param>
+    /// <param name="program">The Pulumi program. It receives the options for its root component. All of its resources must be descendants
+    /// of that component.</param>
     internal static async Task<string> ExportAsync(
         InfraConfig config,
         string stack,

@@ -7,7 +7,7 @@ using Pulumi.Utilities;
 namespace Quorum.Infra.Export;
 
 /// <summary>
-/// The metadata of a value that Pulumi does not pass to mocks: which resources the value depends on, and whether any part is secret.
+/// Describes a Pulumi value: which resources it depends on, and whether it contains a secret. Pulumi gives mocks neither fact.
 /// </summary>
 internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resources, bool IsSecret)
 {
@@ -50,8 +50,8 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     {
         foreach (var member in args.GetMembers(Members))
         {
-            // InputAttribute does not expose its arguments, so read them from the metadata. For a list input, the attribute is on the
-            // backing field.
+            // Pulumi's [Input] attribute has no public property for the input's name, so read its constructor argument by reflection.
+            // Fields are included, because list inputs have the attribute on their backing field.
             var input = member.CustomAttributes.FirstOrDefault(data => data.AttributeType == typeof(InputAttribute));
             if (input?.ConstructorArguments[0].Value is string name) yield return (name, member);
         }
@@ -92,7 +92,8 @@ internal sealed record Origin(object? Value, IReadOnlyCollection<Resource> Resou
     }
 
     /// <summary>
-    /// Returns the first type argument of <paramref name="open"/>, or null when the type does not derive from it.
+    /// Returns the first generic argument of a type, such as <c>string</c> for <c>Output&lt;string&gt;</c>. Returns null unless the type
+    /// is, or derives from, the generic type <paramref name="open"/>.
     /// </summary>
     private static Type? Argument(Type? type, Type open)
     {
