@@ -35,10 +35,16 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// <summary>The command's options. The value is null for a switch.</summary>
     public IReadOnlyList<(string Name, string? Value)> Options { get; private init; } = [];
 
-    /// <summary>Whether the command should deploy this checkout, even if the cluster was deployed from another commit.</summary>
+    /// <summary>
+    /// Whether the suggested command should deploy the user's current checkout. If false, Quorum may tell the user to switch to the
+    /// deployed commit first.
+    /// </summary>
     public bool OfThisCheckout { get; init; }
 
-    /// <summary>Whether the command must include ProvisionInfra, because only that stage applies the suggested edit.</summary>
+    /// <summary>
+    /// Whether the suggested command must not skip ProvisionInfra. Set when Quorum tells the user to change an infrastructure option, such
+    /// as <c>alarmEmails</c>, and then deploy.
+    /// </summary>
     public bool NeedsTheStack { get; private init; }
 
     /// <summary>Whether the command deploys the checkout's files to the cluster.</summary>
@@ -53,7 +59,10 @@ internal sealed record Advice(string Target, string? Argument = null)
     public Advice With(string option, object? value = null) =>
         this with { Options = [.. Options, (option, value?.ToString())] };
 
-    /// <summary>Returns whether this command must repeat the run's options of the given kind.</summary>
+    /// <summary>
+    /// Returns whether to copy a category of options from the user's command line into this suggested command. For example, <c>Status</c>
+    /// needs the options that select the cluster, but not those that configure it.
+    /// </summary>
     public bool Needs(Carry kind) => Target switch
     {
         nameof(Docs) or "--help" => false,

@@ -1,34 +1,40 @@
 namespace Quorum.Foundation;
 
-/// <summary>The commits that are currently deployed. Deploying from them repairs a cluster without introducing new changes.</summary>
-/// <param name="Nodes">The commit to run a deployment from, or null if no known commit contains everything that is deployed.</param>
+/// <summary>
+/// The git commits from which the cluster's nodes and its Pulumi stack were deployed. Redeploying these commits repairs the cluster without
+/// introducing new changes.
+/// </summary>
+/// <param name="Nodes">The commit to run <c>Deploy</c> from, or null if no known commit contains everything that is deployed.</param>
 /// <param name="Stack">The commit to run <c>ProvisionInfra</c> from, or null if it is unknown.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
     /// <summary>
-    /// The words that Quorum prints between a suggested dry run and the real command. Quorum suggests a dry run first when no commit
-    /// matches the deployed files, because deploying any commit may then change the cluster unexpectedly.
+    /// The middle of the advice "run Deploy --dry-run, and if its plan is what you expect, Deploy". Quorum gives this advice when no known
+    /// commit matches what is deployed, so a deployment could make unexpected changes.
     /// </summary>
     public const string DryRunFirst = "and if its plan is what you expect";
 
     private const int ShortId = 8;
 
     /// <summary>
-    /// Whether the stack was deployed from a later commit than the nodes. If so, a suggested deployment from the nodes' older commit must
-    /// leave the stack unchanged.
+    /// Whether the Pulumi stack was deployed from a newer commit than the nodes. If so, redeploying the nodes' commit must skip
+    /// ProvisionInfra, which would revert the stack.
     /// </summary>
     public bool KeepsTheStack { get; init; }
 
-    /// <summary>The commit of the user's checkout. Null in a CI job, because the user follows the advice on another machine.</summary>
+    /// <summary>The commit that the user has checked out. Null in a CI job, which cannot see the checkout on the user's machine.</summary>
     public string? Here { get; init; }
 
     /// <summary>
-    /// Whether the user's checkout contains the commit from which the stack was deployed. If so, the advised command can include
-    /// ProvisionInfra without reverting the stack.
+    /// Whether the user's checkout includes the commit from which the Pulumi stack was deployed. If so, running ProvisionInfra from this
+    /// checkout does not revert any infrastructure change.
     /// </summary>
     public bool HasTheStackHere { get; init; }
 
-    /// <param name="command">The advice as a command line.</param>
+    /// <summary>
+    /// Rewrites a suggested deployment command so that it does not deploy unrelated changes by accident. For example, it prepends <c>git
+    /// switch</c> to the deployed commit.
+    /// </summary>
     public string Write(Advice advice, string command)
     {
         if (KeepsTheStack && advice.NeedsTheStack) return AfterADryRun(command);

@@ -11,8 +11,8 @@ internal sealed class Invocation(
     private const string Profile = "--profile", DefaultProfile = "local";
 
     /// <summary>
-    /// Options for which a suggested command keeps the user's values and appends new ones. Each value overrides a safety check, so that
-    /// check would fail again if the value were dropped.
+    /// Options whose values add up when Quorum suggests a retry. If the user typed <c>--allow a</c> and must also allow b, Quorum suggests
+    /// <c>--allow a+b</c>.
     /// </summary>
     private static readonly string[] AccumulatingOptions = ["--skip-rules", "--allow"];
 
@@ -71,8 +71,8 @@ internal sealed class Invocation(
     }
 
     /// <summary>
-    /// Returns the options of this run that a later run of the command must repeat to reach the same result.
-    /// They include <c>--infra-options</c>, because that option both identifies and configures the cluster.
+    /// Returns the options on the user's command line that change the cluster's configuration, including <c>--infra-options</c>. A later
+    /// run must repeat these options to get the same result.
     /// </summary>
     public IEnumerable<(string Name, string? Value)> Shaping(Advice command)
     {

@@ -7,7 +7,7 @@ internal record Problem(string What, Remedy Remedy)
     /// <summary>Whether the problem is only a warning, which does not stop the command.</summary>
     internal virtual bool IsWarning { get; init; }
 
-    /// <summary>The exception that caused this problem. The exception's type and details can affect the run's result.</summary>
+    /// <summary>The exception that caused this problem, if any. It is kept so that it can be rethrown with its type and details.</summary>
     internal StageException? Cause { get; private init; }
 
     public static Problem Warning(string what, Remedy? remedy = null) => new(what, remedy ?? Remedy.None) { IsWarning = true };

@@ -5,12 +5,10 @@ using System.Runtime.CompilerServices;
 namespace Quorum.Foundation;
 
 /// <summary>
-/// The steps that a user can take to fix a problem, one per line. Write a remedy as an interpolated string. Each <see cref="Advice"/> in
-/// the string is converted to text only when a report prints it.
+/// The steps that a user can take to fix a problem, one per line. Write a remedy as an interpolated string, e.g. <c>$"correct the cause,
+/// then run {Advice.Deploy}"</c>. Commands in the string are formatted only when the remedy is printed.
 /// </summary>
-/// <remarks>
-/// A remedy is also a list of strings, because the public <see cref="StageOutcome.Next"/> has that type.
-/// </remarks>
+/// <remarks>A remedy is also a list of strings, so that it can be assigned to the public <see cref="StageOutcome.Next"/>.</remarks>
 [InterpolatedStringHandler]
 internal sealed class Remedy : IReadOnlyList<string>
 {

@@ -16,7 +16,7 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
 
     private static readonly AsyncLocal<RunDeadline?> Running = new();
 
-    /// <summary>The current deadline, or null if none is known. The runner sets it for commands that change a cluster.</summary>
+    /// <summary>The time by which this run must finish, or null if none is known. Set only for commands that change a cluster.</summary>
     public static RunDeadline? Current
     {
         get => Running.Value;
@@ -25,7 +25,10 @@ internal sealed class RunDeadline(DateTimeOffset at, string what)
 
     public DateTimeOffset StopsAt => at - Margin;
 
-    /// <summary>Whether the run has restarted a slot or copied data. If so, another run can be expected to get further.</summary>
+    /// <summary>
+    /// Whether this run has made progress, by restarting a slot or copying data. If a run times out after making progress, it is worth
+    /// running the same command again.
+    /// </summary>
     public bool HasProgressed { get; set; }
 
     /// <param name="usesAws">False on the embedded AWS, which does not use the shell's credentials.</param>

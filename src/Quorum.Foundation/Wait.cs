@@ -14,8 +14,8 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
     public static readonly TimeSpan NoLimit = TimeSpan.MaxValue;
 
     /// <summary>
-    /// The active waits and their start times. The running command's display creates the dictionary, and each wait is listed in it until
-    /// the wait finishes.
+    /// The waits that are in progress, with their start times. The progress display creates this dictionary, and reads it to print its
+    /// "waiting for" lines.
     /// </summary>
     public static readonly AsyncLocal<ConcurrentDictionary<Wait, DateTimeOffset>?> Active = new();
 
@@ -33,10 +33,10 @@ internal sealed class Wait(string what, TimeSpan limit, Func<int, TimeSpan> paus
         polls => first * Math.Min(Math.Pow(Growth, polls - 1), longest / first);
 
     /// <summary>
-    /// Records the progress of a long operation, such as a snapshot. After the first call, the timeout restarts whenever the progress
-    /// changes. Because the wait can then last indefinitely, it also checks the deadline of the entire run.
+    /// Records the progress of a long operation, such as a snapshot. Each change in progress resets this wait's timeout. The wait still
+    /// stops before the CI job times out or the AWS credentials expire.
     /// </summary>
-    /// <returns>True if the state has changed since the previous call.</returns>
+    /// <returns>True if the progress has changed since the previous call.</returns>
     public bool NoteWork(object state)
     {
         var hasMoved = _work?.Equals(state) == false;

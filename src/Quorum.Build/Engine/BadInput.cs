@@ -26,7 +26,8 @@ internal static class BadInput
     }
 
     /// <summary>
-    /// Reports the error to GitHub Actions. Returns an exception with the full text as its message, because Nuke prints only the message.
+    /// Reports the error to GitHub Actions, and returns an exception to throw. Nuke prints only an exception's message, so that message
+    /// contains both the error and how to fix it.
     /// </summary>
     public static StageException Report(BuildInput input, StageException error)
     {
@@ -53,12 +54,12 @@ internal static class BadInput
         }
     }
 
-    /// <summary>Checks the values whose validity depends on which targets run.</summary>
-    /// <exception cref="InputException">A value is invalid. The exception also lists any invalid settings.</exception>
+    /// <summary>Validates <c>--skip</c> and the parameters of the targets that are about to run.</summary>
+    /// <exception cref="InputException">One of these parameters is invalid. The exception lists all other input errors too.</exception>
     public static void CheckAgainst(
         IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
     {
-        // If --skip names a target that cannot be skipped, Nuke ignores the name and runs every target.
+        // Refuse --skip for a target that cannot be skipped. Nuke would silently ignore the option and run every target.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
         var expected = possible.Count == 0
             ? "this run has no target that can be skipped"
@@ -77,7 +78,10 @@ internal static class BadInput
     public static string RunAt(string root) =>
         Invocation.Current is { IsJob: true } && RunReporter.CommitOf(root) is { } commit ? $" (run at {commit})" : "";
 
-    /// <summary>Reports a failure that belongs to no stage to GitHub Actions, as annotations, a job summary and a step output.</summary>
+    /// <summary>
+    /// Shows an error in GitHub Actions, as annotations, a job summary and a step output. Used for errors outside the deployment stages,
+    /// such as invalid input.
+    /// </summary>
     public static void ToActions(StageException error, string headline)
     {
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);

@@ -116,10 +116,11 @@ internal static class BuildMembers
         }
     }
 
-    /// <summary>
-    /// Lists the allowed names for an enum, a Nuke enumeration or a host. Type converters cannot validate these values: the enum converter
-    /// accepts any number, and the host converter creates Nuke's singleton host as a side effect.
-    /// </summary>
+    /// <summary>Returns the allowed values of a parameter whose type is an enum, a Nuke <c>Enumeration</c> or Nuke's <c>Host</c>.</summary>
+    /// <remarks>
+    /// A test conversion cannot validate such a value. Converting to an enum accepts any number, and converting to <c>Host</c> creates
+    /// Nuke's global host object as a side effect.
+    /// </remarks>
     private static string[]? Choices(Type type)
     {
         if (type.IsEnum && !type.IsDefined(typeof(FlagsAttribute)))

@@ -10,9 +10,7 @@ using Spectre.Console;
 
 namespace Quorum.Build.Engine;
 
-/// <summary>
-/// One run of the build process. Passes commands to the runner, forwards Ctrl+C, and prints the final summary.
-/// </summary>
+/// <summary>Manages one run of <c>./build.sh</c>: runs each target's command, handles Ctrl+C, and prints the final summary.</summary>
 internal sealed class BuildSession
 {
     private static readonly TimeSpan InterruptLimit = TimeSpan.FromSeconds(60);
@@ -95,7 +93,7 @@ internal sealed class BuildSession
     /// <summary>Prints the summary, writes the reports, and lists the targets that did not run.</summary>
     public void Finish(IReadOnlyCollection<string> skipped, IReadOnlyCollection<string> notRun)
     {
-        // The lock may still be held, if one of the team's own targets failed between two commands.
+        // Release the cluster's deployment lock. It may still be held if a custom target failed between two of Quorum's targets.
         _runner.DisposeAsync().AsTask().GetAwaiter().GetResult();
         var reports = new RunReports(Settings, _runner.Results, _runner.Subject, _console);
         var outcomes = _display.Outcomes;

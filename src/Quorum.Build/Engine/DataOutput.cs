@@ -22,8 +22,8 @@ internal static class DataOutput
         Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
 
     /// <summary>
-    /// If the run prints machine-readable data, redirects all other output to standard error. Workflow commands still work, because GitHub
-    /// Actions reads them from both streams.
+    /// Reserves standard output for the result of a command such as <c>Status --json</c>, and sends all other output to standard error.
+    /// GitHub Actions reads both streams, so annotations such as <c>::error::</c> still work.
     /// </summary>
     public static void ReserveFor(BuildInput input)
     {

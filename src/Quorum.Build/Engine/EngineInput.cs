@@ -50,7 +50,7 @@ internal static class EngineInput
         HostFinder.StartEngine(variables);
     }
 
-    /// <summary>Prevents Nuke from reading parameter files itself. Call this before the build's first event.</summary>
+    /// <summary>Prevents Nuke from reading the parameter files. Call this before Nuke raises <c>OnBuildCreated</c>.</summary>
     public static void ReplaceOwnReaders(NukeBuild build, params IBuildExtension[] ours)
     {
         const string reader = "ArgumentsFromParametersFileAttribute";
@@ -70,10 +70,11 @@ internal static class EngineInput
         }
     }
 
-    /// <summary>
-    /// Hides a target from Nuke by replacing the cached delegate that Nuke uses to find targets. If the replacement fails, this method
-    /// reports nothing. Nuke then sees a name conflict with the team's private target, and asks the team to make that target public.
-    /// </summary>
+    /// <summary>Hides one of Quorum's targets from Nuke, so that a team can define a private target with the same name.</summary>
+    /// <remarks>
+    /// This replaces the internal delegate that Nuke uses to find targets. If that delegate is missing, nothing is hidden, and Nuke asks
+    /// the team to make its target public.
+    /// </remarks>
     public static void HideTarget(PropertyInfo target)
     {
         var factory = typeof(NukeBuild).Assembly.GetType("Nuke.Common.Execution.ExecutableTargetFactory");
@@ -141,10 +142,11 @@ internal static class EngineInput
         }
     }
 
-    /// <summary>
-    /// Converts a parsed command-line value back to arguments for Nuke. An environment variable is not enough, for two reasons: it cannot
-    /// express a bare <c>--skip</c>, and <c>--continue</c> compares the arguments of two runs.
-    /// </summary>
+    /// <summary>Converts a parsed command-line option back to arguments for Nuke.</summary>
+    /// <remarks>
+    /// Quorum passes parameters to Nuke as environment variables, but two Nuke features need real arguments. One is <c>--skip</c> without a
+    /// value. The other is <c>--continue</c>, which compares the arguments of two runs.
+    /// </remarks>
     private static IEnumerable<string> Arguments(GivenValue value)
     {
         if (value.Place != InputPlace.CommandLine || value.Parameter.IsSecret) return [];

@@ -10,10 +10,11 @@ internal static class OwnTargets
 {
     private const BindingFlags OfInstances = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
-    /// <summary>
-    /// Hides Quorum's <c>Shipper</c> target if the team has its own. Nuke would otherwise refuse the build, because a private target must
-    /// not share a name with an interface's target. Moving Quorum's target out of its interface would break builds that refer to it there.
-    /// </summary>
+    /// <summary>Hides Quorum's <c>Shipper</c> target if the team's build defines its own <c>Shipper</c>.</summary>
+    /// <remarks>
+    /// Nuke refuses a build in which a private target has the same name as a target in an interface. Quorum's <c>Shipper</c> must stay in
+    /// an interface, because existing builds may refer to <c>IApplications.Shipper</c>.
+    /// </remarks>
     public static void PreferOwnShipper(Type build)
     {
         const string name = nameof(IApplications.Shipper);

@@ -3,12 +3,10 @@ using Quorum.Running.Display;
 
 namespace Quorum.Build.Engine;
 
-/// <summary>
-/// Makes <c>--plan</c> print the order of the targets. The engine's own plan is a web page that it opens in a browser.
-/// </summary>
+/// <summary>Makes <c>--plan</c> print the order of the targets as text. By default, Nuke shows the order in a browser.</summary>
 internal sealed class PlanAsTextAttribute : BuildExtensionAttributeBase, IOnBuildInitialized
 {
-    /// <summary>The highest priority runs first, and the engine's own plan has 10.</summary>
+    /// <summary>Runs this extension before Nuke's <c>--plan</c> handler, which has priority 10. Higher priorities run first.</summary>
     public override float Priority { get; set; } = 20;
 
     public void OnBuildInitialized(

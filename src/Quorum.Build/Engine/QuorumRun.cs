@@ -13,7 +13,8 @@ using Quorum.Updates;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Starts and finishes the session for any build that uses a Quorum component. Nuke runs one build per process.
+/// The Nuke extension that validates Quorum's parameters before the first target, and prints the summary after the last. Its state can be
+/// static, because Nuke runs one build per process.
 /// </summary>
 internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     : IOnBuildCreated, IOnBuildInitialized, IOnTargetFailed, IOnBuildFinished
@@ -55,7 +56,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
             var targets = executionPlan.Select(target => target.Name).Except(input.Items(BuildShape.Skip));
             var commands = new TargetCommands(input).Of(targets);
 
-            // A team's target may have the same name as a Quorum command that the team's build does not include.
+            // A custom target may have the same name as one of Quorum's targets. Do not apply Quorum's parameter checks to it.
             var own = BuildMembers.TeamsPartOf(build.GetType()).Targets;
             BadInput.CheckAgainst(executionPlan, commands.Where(command => !own.Contains(command.Name)), input);
 
@@ -102,7 +103,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         DataOutput.ReserveFor(input);
         HandOverOrExit(input);
 
-        // In a build that includes only some of Quorum's stages, Nuke maintains the schema file.
+        // Update .nuke/build.schema.json only for a build that derives from QuorumBuild. For other builds, Nuke writes that file.
         if (build.IsSubclassOf(typeof(QuorumBuild))) ParameterSchema.Update(input.Root, GivenSettings.Schema(shape));
         return input;
     }

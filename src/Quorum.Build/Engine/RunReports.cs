@@ -17,7 +17,7 @@ internal sealed class RunReports(QuorumSettings settings, RunResults results, Ru
 {
     private readonly ArtifactStore _artifacts = new(settings.ArtifactsFolder, Redaction.Shared);
 
-    /// <summary>Prints Verify's checks and saves them as JSON, if Verify has a result.</summary>
+    /// <summary>Prints the results of <c>./build.sh Verify</c>, if there are any, and saves them as JSON.</summary>
     public void ShowVerify()
     {
         if (results.Of<VerifyResult>() is not { } result) return;

@@ -3,7 +3,7 @@ using Quorum.Settings;
 
 namespace Quorum.Build;
 
-/// <summary>Logins for applications, shippers and people.</summary>
+/// <summary>The targets that manage Elasticsearch logins for applications, log shippers and people.</summary>
 public interface IApplications : ISmokeTestCluster
 {
     [Parameter("Application: the application's name; for example, an application named shop may use the indices shop and shop-*")]

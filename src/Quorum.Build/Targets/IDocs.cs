@@ -7,7 +7,8 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// The offline documentation. Every component includes it, because the components' messages refer to its pages.
+/// The <c>Docs</c> target, which shows the manual offline. Every build that uses Quorum's targets includes it, because Quorum's messages
+/// refer to pages of the manual.
 /// </summary>
 public interface IDocs : IStage
 {

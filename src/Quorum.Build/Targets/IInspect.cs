@@ -4,8 +4,8 @@ using Quorum.Settings;
 namespace Quorum.Build;
 
 /// <summary>
-/// Declares the <c>Plan</c> target separately, so that it can be implemented explicitly. Nuke's build class already has a property named
-/// Plan (--plan), and Nuke ignores a component's member of the same name unless it is an explicit implementation.
+/// Works around a name conflict between Quorum's <c>Plan</c> target and Nuke's <c>Plan</c> property (<c>--plan</c>). Nuke finds the target
+/// only if it is an explicit interface implementation, so the target needs this separate interface.
 /// </summary>
 public interface IPlan
 {

@@ -12,7 +12,8 @@ public interface ILocalCloud : IDocs
     [Parameter("LocalDown: also deletes the embedded AWS's state, images and volumes")]
     sealed bool Forget => TryGetValue<bool?>(() => Forget) ?? false;
 
-    // Quorum attaches to the build here, because every component has this target and Nuke evaluates target definitions first.
+    // Defining LocalUp also initializes Quorum. This works because every build that uses Quorum's stages has LocalUp, and Nuke evaluates
+    // target definitions before it reads the parameter files.
     Target LocalUp => _ => QuorumRun.Join((NukeBuild)this, _)
         .Description("Starts the embedded AWS, unless it is running")
         .OnlyWhenDynamic(() => Session.Settings.Cloud == CloudKind.Local)

@@ -2,7 +2,7 @@ using Nuke.Common;
 
 namespace Quorum.Build;
 
-/// <summary>Applies the program in infra/, on AWS or on the embedded AWS.</summary>
+/// <summary>Creates or updates the infrastructure that the Pulumi program in infra/ defines, on AWS or on the embedded AWS.</summary>
 public interface IProvisionInfra : ILocalCloud
 {
     Target ProvisionInfra => _ => _

@@ -3,7 +3,7 @@ using Quorum.Build.Engine;
 
 namespace Quorum.Build;
 
-/// <summary>Gives the targets of every component access to this run's session.</summary>
+/// <summary>The base of Quorum's target interfaces. It gives each target access to the shared state of the running build.</summary>
 public interface IStage : IClusterParameters
 {
     internal sealed BuildSession Session => QuorumRun.Session;

@@ -27,8 +27,8 @@ using Quorum.Verification;
 namespace Quorum.Build.Targets;
 
 /// <summary>
-/// Creates each target's command from the build's parameters. This class does not use Nuke, because the commands are validated before Nuke
-/// starts. Each property is named after its target.
+/// Creates the command object that does each target's work, e.g. a <c>StatusCommand</c> for <c>Status</c>. Each property must have the name
+/// of its target. This class reads Quorum's own parsed input, because it is also used before Nuke starts.
 /// </summary>
 internal sealed class TargetCommands(BuildInput input)
 {
@@ -185,7 +185,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public ExportCommand Export => new();
 
-    /// <summary>Returns the commands of these targets. A target without a command is left out.</summary>
+    /// <summary>Returns the command object for each target name. Skips targets that have none, such as <c>Docs</c>.</summary>
     public IReadOnlyList<Command> Of(IEnumerable<string> targets) => [.. targets.Select(Of).OfType<Command>()];
 
     private Command? Of(string target) => (Command?)typeof(TargetCommands).GetProperty(target)?.GetValue(this);

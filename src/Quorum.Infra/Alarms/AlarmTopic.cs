@@ -5,10 +5,11 @@ using static Quorum.Infra.Components.Policy;
 
 namespace Quorum.Infra.Alarms;
 
-/// <summary>
-/// The SNS topic that emails alarms to <see cref="InfraConfig.AlarmEmails"/>. The topic is not encrypted. CloudWatch cannot publish to a
-/// topic that uses the AWS-managed key. If the topic used the cluster's KMS key, disabling that key would silence all alarms.
-/// </summary>
+/// <summary>The SNS topic that emails alarms to <see cref="InfraConfig.AlarmEmails"/>.</summary>
+/// <remarks>
+/// The topic is not encrypted, because no available key is suitable. With the AWS-managed key, CloudWatch could not publish to the topic.
+/// With the cluster's KMS key, disabling that key would silence all alarms.
+/// </remarks>
 internal sealed class AlarmTopic : Part
 {
     public AlarmTopic(InfraConfig config, Resource parent) : base("AlarmTopic", "alarm-mails", config, parent)

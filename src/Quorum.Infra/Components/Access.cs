@@ -32,8 +32,8 @@ public sealed class Access : Part
         var bastionPermissions = keyArn.Apply(BastionPermissions);
         var kibanaPermissions = keyArn.Apply(key => KibanaAgentPermissions(observability.LogsArn, key));
 
-        // The permissions boundary is a separate resource, created before the roles. A principal that can grant permissions to a role must
-        // not also be able to widen the role's boundary.
+        // Create the permissions boundary before the roles, as a separate IAM policy. A principal can then be allowed to edit the roles'
+        // policies without being allowed to widen their boundary.
         List<Output<Statement[]>> allPermissions = [instancePermissions, executionPermissions, taskPermissions];
         if (config.Bastion) allPermissions.Add(bastionPermissions);
 
@@ -95,7 +95,8 @@ public sealed class Access : Part
     }
 
     /// <summary>
-    /// Returns the ARN of the permissions boundary, or null if permissionsBoundary is "off". If it is "own", also creates the policy.
+    /// Returns the ARN of the IAM permissions boundary, as set by the permissionsBoundary option. For "own", creates the boundary policy
+    /// first. For "off", returns null.
     /// </summary>
     private Output<string>? Boundary(string name, string description, IEnumerable<Output<Statement[]>> permissions)
     {
