@@ -11,8 +11,8 @@ namespace Quorum.Infra.Rights;
 internal sealed class BackupPermissions(InfraConfig config, BackupBucket bucket)
 {
     /// <summary>
-    /// Allows use of the KMS key only through S3. Only the key policy has this condition, because the roles' permissions boundary is at
-    /// IAM's size limit.
+    /// The condition that allows use of the KMS key only through S3. It is in the key policy only. In a role's policy it would also be
+    /// copied into the permissions boundary, which is already at IAM's size limit.
     /// </summary>
     private static readonly (string, string, string[]) ThroughS3 = ("StringLike", "kms:ViaService", ["s3.*.amazonaws.com"]);
 

@@ -31,7 +31,10 @@ internal static class BoundaryPolicy
         .GroupBy(statement => Document(statement with { Because = null, Resources = [] }))
         .Select(same => same.First() with { Resources = [.. same.SelectMany(each => each.Resources).Distinct()] });
 
-    /// <summary>Drops a statement's Sid to save space, unless the Sid explains a wildcard. The role's own policy keeps every Sid.</summary>
+    /// <summary>
+    /// Removes a statement's Sid to keep the boundary policy small. A statement with a wildcard keeps its Sid, because the Sid tells
+    /// reviewers why the wildcard is needed.
+    /// </summary>
     private static Statement Shortened(Statement statement)
     {
         var hasWildcard = statement.Actions.Concat(statement.Resources).Any(item => item.Contains('*'));

@@ -11,7 +11,7 @@ namespace Quorum.Infra.Sessions;
 /// </summary>
 internal static class TunnelDocument
 {
-    /// <summary>The name of the document's only parameter.</summary>
+    /// <summary>The name of the SSM document parameter that specifies the host to connect to.</summary>
     public const string Host = "host";
 
     public static string Name(string clusterName) => $"{SmokeDocument.Name(clusterName)[..^"smoke".Length]}tunnel";
@@ -29,7 +29,7 @@ internal static class TunnelDocument
 
     public static bool IsBalancer(string host) => host.StartsWith(Discovery.ClientName(""), StringComparison.Ordinal);
 
-    // Allow hosts by pattern, not by list, so that adding a slot does not change the document. Only an administrator may change it.
+    // Only an administrator may update this SSM document. It matches hosts with a pattern, so adding a slot needs no update.
     public static string Content(InfraConfig config) => Content(
         $"the Elasticsearch cluster {config.ClusterName}",
         Firewall.HttpPort,

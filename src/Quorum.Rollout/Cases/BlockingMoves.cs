@@ -15,7 +15,9 @@ internal static class BlockingMoves
     /// <summary>The roll cancels a relocation only if it needs more than this time to finish.</summary>
     private static readonly TimeSpan LongMove = TimeSpan.FromMinutes(2);
 
-    /// <summary>How long Elasticsearch gets to start the recoveries before the roll cancels any relocation.</summary>
+    /// <summary>
+    /// How long the roll waits for missing shard copies to begin recovering before it cancels the relocations that block them.
+    /// </summary>
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
 
     public static Decision? AreCancelled(RollView view)
@@ -25,14 +27,14 @@ internal static class BlockingMoves
         return targets.IsEmpty ? null : new(DecisionKind.CancelMoves, targets);
     }
 
-    /// <summary>Returns the blocking relocations that will not finish soon.</summary>
+    /// <summary>Returns the relocations that block the recovery of a missing shard copy and will not finish soon.</summary>
     /// <param name="bytesLeft">The bytes that each shard's recoveries must still copy.</param>
     public static IEnumerable<Arrival> LongMoves(RollView view, IReadOnlyDictionary<string, long> bytesLeft) => Of(view).Where(move =>
         bytesLeft.GetValueOrDefault($"[{move.Index}][{move.Shard}]") > view.Cluster.Nodes[move.Slot]?.CopyRate * LongMove.TotalSeconds);
 
     /// <summary>
-    /// Returns the replica relocations that will continue after their source node stops. The shard then lacks one copy until the relocation
-    /// finishes. Excludes a relocation if the shard is no longer allowed on the source node, such as a move off the hot tier.
+    /// Returns the replicas that are relocating away from slots that are about to stop. After the stop, such a replica is unavailable until
+    /// its relocation finishes. Relocations that an allocation rule requires, such as a move off the hot tier, are not returned.
     /// </summary>
     public static IEnumerable<Arrival> OutlastingAStopOf(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
@@ -42,8 +44,8 @@ internal static class BlockingMoves
         select new Arrival(shard.Index, shard.Number, copy.Target!.Value);
 
     /// <summary>
-    /// Returns all relocations that block the recovery of a missing copy, regardless of size. They are cancelled only once per step of the
-    /// roll, because the copy may be missing for a reason that cancelling does not fix.
+    /// Returns all relocations, large or small, that block the recovery of a missing shard copy. Unless a node is stopping, the roll
+    /// cancels relocations only once per step. If the copy is still missing after that, the cause may be something else.
     /// </summary>
     public static IEnumerable<Arrival> Of(RollView view)
     {
@@ -56,8 +58,8 @@ internal static class BlockingMoves
     }
 
     /// <summary>
-    /// Returns the relocations that delay an urgent replica: a stopping node holds a shard's only copy, and the index turns red unless the
-    /// replica starts before that node exits. This can happen to an index created after the roll's last safety check.
+    /// Returns the relocations that keep a stopping node from replicating a shard of which it has the only copy. If the node exits first,
+    /// the index turns red. This can happen to an index that was created just before the stop.
     /// </summary>
     private static IEnumerable<Arrival> BeforeAnExit(RollView view)
     {

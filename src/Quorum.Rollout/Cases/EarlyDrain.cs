@@ -3,9 +3,9 @@ using Quorum.Rollout.Rules;
 namespace Quorum.Rollout.Cases;
 
 /// <summary>
-/// Saves time by taking the next slots out of the load balancer while the slots that just restarted are still recovering. The usual safety
-/// checks still run before any slot stops. This step is not saved with the roll's progress, so after an interruption the next run deletes
-/// the Elasticsearch shutdown records that the step created.
+/// Speeds up a roll: while the restarted slots are still recovering, it already takes the next slots out of the load balancer. It does so
+/// by registering a node shutdown for them in Elasticsearch. The usual safety checks still run before any slot stops. If the run is
+/// interrupted, the next run cancels these shutdowns.
 /// </summary>
 internal static class EarlyDrain
 {
@@ -15,11 +15,13 @@ internal static class EarlyDrain
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
 
     /// <summary>
-    /// The safety rules to ignore when predicting the next slots to restart, because they will pass once the recovery finishes.
+    /// The safety rules that fail temporarily while shards recover. The roll ignores them when it predicts which slots restart next.
     /// </summary>
     private static readonly string[] AboutRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
-    /// <summary>Decides whether to take the next slots out of the load balancer now. This is tried once per recovery.</summary>
+    /// <summary>
+    /// Decides whether to take the slots that restart next out of the load balancer now. This happens at most once between two restarts.
+    /// </summary>
     public static Decision? Begins(RollView view)
     {
         var isDue = !view.Memory.HasDrainedEarly && view.Now - view.Memory.LastActionAt >= BackInTheBalancer;
@@ -40,8 +42,8 @@ internal static class EarlyDrain
     }
 
     /// <summary>
-    /// Delays the next restart if the roll predicted the wrong slots and took them out of the load balancer. Those slots must rejoin the
-    /// load balancer first.
+    /// Delays a restart until all other slots are back in the load balancer. For example, the roll took es-b1 out in advance, but then
+    /// chose to restart es-c1. It must put es-b1 back first.
     /// </summary>
     public static Decision? Delays(RollView view, SlotSet next)
     {

@@ -12,7 +12,7 @@ internal static class TimeLeft
     {
         if (view.Policy.StopsAt is null) return null;
 
-        // Never halt while a slot is down. Before the roll stopped the slot, it checked that enough time remained to restart it.
+        // Ignore the deadline while a slot is down. The roll stops a slot only if there is enough time to start it again.
         var down = view.Stopping | view.Stopped | view.ToReplace | view.AwaitingInstance | view.Starting;
         if (!down.IsEmpty) return null;
 

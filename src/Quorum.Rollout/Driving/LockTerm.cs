@@ -15,14 +15,15 @@ internal sealed class LockTerm(DateTimeOffset renewedAt, LockPolicy policy, IClo
     private const double UsedShare = 0.75;
 
     /// <summary>
-    /// The number of heartbeat intervals after which renewal is overdue. It exceeds 1 to allow for a heartbeat that is in flight.
+    /// The lock's renewal is overdue after this many heartbeat intervals. The extra half interval gives a heartbeat request time to finish.
     /// </summary>
     private const double OverdueAfterBeats = 1.5;
 
     public bool IsRenewalOverdue => Age > policy.HeartbeatEvery * OverdueAfterBeats;
 
     /// <summary>
-    /// The time since the last renewal. It is an absolute value, so that the renewal also counts as old if the clock was set back.
+    /// The time since the lock was last renewed. It is an absolute value, because a clock that was set back would give a negative age,
+    /// which would look like a recent renewal.
     /// </summary>
     private TimeSpan Age => (clock.Now - renewedAt).Duration();
 

@@ -42,7 +42,7 @@ internal sealed partial class RollActions
             }
             catch (RefusedPortException refusal)
             {
-                // This relocation may have just finished. Continue, because the others still need to be cancelled.
+                // Elasticsearch refused to cancel this relocation, perhaps because it just finished. Still cancel the remaining ones.
                 world.Events.Troubled(world.Clock.Now, refusal.Message);
             }
         }

@@ -4,8 +4,8 @@ namespace Quorum.Rollout.Driving;
 internal static class RollbackRecord
 {
     /// <summary>
-    /// Returns the roll state to save for a rollback from task definition B to A. The state keeps A as the rollback target and marks B as
-    /// untested. A repeated rollback therefore goes to A again instead of back to B, even after an interruption.
+    /// Returns the state to save when a rollback begins. A roll from task definition B to A normally saves B as the one to roll back to. A
+    /// rollback saves A instead, so that running it twice does not deploy B again.
     /// </summary>
     public static RollRecord Of(RollRecord record, Goal goal) => record with
     {

@@ -53,7 +53,7 @@ internal sealed class WorkWatch(RollWorld world)
         }
         catch (RefusedPortException refusal)
         {
-            // Continue without byte counts. Each shard copy that starts still counts as progress.
+            // Elasticsearch refused to report the bytes copied. Measure progress only by the shards that finish recovering.
             world.Events.Troubled(world.Clock.Now, refusal.Message);
         }
 

@@ -9,7 +9,7 @@ namespace Quorum.Rollout.Observing;
 /// <param name="AreAll">True if the list is complete, because nothing else in the image can set an attribute.</param>
 internal sealed record PlannedAttributes(IReadOnlyDictionary<string, string?> Values, bool AreAll)
 {
-    /// <summary>Adds a node group's attributes. The task definition overrides <c>elasticsearch.yml</c>.</summary>
+    /// <summary>Adds a node group's <c>node.attr</c> values, which override those in <c>elasticsearch.yml</c>.</summary>
     public PlannedAttributes With(IReadOnlyDictionary<string, string> group)
     {
         var values = Values.ToDictionary();

@@ -22,7 +22,9 @@ internal sealed record ClusterResponses(
     /// </summary>
     public bool IsTableConfirmed { get; init; } = true;
 
-    /// <summary>Why the responses cannot be combined into an observation, or null when they agree.</summary>
+    /// <summary>
+    /// Describes why Elasticsearch's responses are inconsistent, such as different node counts. Null if they are consistent.
+    /// </summary>
     public string? Disagreement
     {
         get

@@ -35,15 +35,15 @@ internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers
     public bool IsSettled => Member?.Knows * 2 > Nodes;
 
     /// <summary>
-    /// True if the password is wrong: most nodes reject it, and no node that has joined the cluster accepts it. A single node that has not
-    /// joined proves nothing. Such a node can reject the correct password, and always accepts the initial password of <c>elastic</c>.
+    /// True if the password is wrong: most nodes reject it, and no cluster member accepts it. One response is not enough to decide, because
+    /// a node outside the cluster may reject the current password or accept an outdated one.
     /// </summary>
     public bool RefusesLogin =>
         Member is null
         && Answers.Count(answer => answer.RefusesLogin) * 2 > Nodes
         && Answers.All(answer => answer.Knows <= 1);
 
-    /// <summary>Why the cluster is unreachable, or null when there is a <see cref="Member"/>.</summary>
+    /// <summary>Why the cluster is unreachable, or null if one of its nodes responds and reports an elected master.</summary>
     public string? WhyAway
     {
         get

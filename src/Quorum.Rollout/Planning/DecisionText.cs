@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Rollout.Planning;
 
-/// <summary>Decisions in words.</summary>
+/// <summary>Formats the steps of a roll as progress messages, such as "stop es-a1".</summary>
 internal static class DecisionText
 {
     public static string Of(Decision decision, Observation observation, Goal goal, Policy policy)
@@ -70,7 +70,7 @@ internal static class DecisionText
         return string.Join(", ", parts);
     }
 
-    /// <summary>Why these slots, and why now.</summary>
+    /// <summary>Returns a message that explains why the given slots restart next.</summary>
     internal static string ReasonForSet(SlotSet set, Observation observation, Goal goal)
     {
         if (set.IsEmpty) return "";

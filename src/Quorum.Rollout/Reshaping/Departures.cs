@@ -18,8 +18,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Converts a drain that Quorum 1.3.0 or earlier began with <c>remove</c> shutdown records into a drain by allocation filter. This must
-    /// happen before any roll: the records pause snapshots, and a roll would be stuck waiting for a paused snapshot.
+    /// Takes over a drain that Quorum 1.3.0 or earlier began, by replacing its <c>remove</c> shutdown records with an allocation filter.
+    /// Those records pause snapshots. They must be gone before a roll starts, because a roll waits for snapshots to finish.
     /// </summary>
     public static ReshapeDecision? RecordsPauseSnapshots(ReshapeView view)
     {
@@ -38,7 +38,7 @@ internal static class Departures
             ?? new(ReshapeKind.ChangeRoles, slot);
     }
 
-    /// <summary>Drains all slots that are being removed at the same time, so that no shard copy has to move twice.</summary>
+    /// <summary>Drains the slots that are being removed. They drain together, so that no shard moves from one of them to another.</summary>
     public static ReshapeDecision? LeavingSlotsHoldCopies(ReshapeView view) => Drain(view, view.ToStop);
 
     public static ReshapeDecision? SlotsWithoutAVoteLeave(ReshapeView view)
@@ -56,8 +56,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Decides to delete the ECS services of the slots that have left. Checks the safety rules again first, because somebody else may have
-    /// stopped a slot that still held shards.
+    /// Decides to delete the ECS services of the slots that are being removed, once all have stopped. Checks the safety rules again first,
+    /// because somebody may have stopped a slot by hand before it was drained.
     /// </summary>
     public static ReshapeDecision AllHaveLeft(ReshapeView view)
     {

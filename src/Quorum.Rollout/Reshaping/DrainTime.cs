@@ -13,7 +13,7 @@ internal static class DrainTime
         var rates = slots.AsEnumerable().Select(slot => nodes[slot]?.CopyRate).ToList();
         if (rates.Count == 0 || rates.Contains(null)) return null;
 
-        // Assume that a slot that has not started yet is as fast as the slowest slot that is being drained.
+        // A slot without a running node reports no recovery rate. For such a slot, use the lowest rate among the draining slots.
         var slowest = rates.Min()!.Value;
         var tiers = slots.AsEnumerable().Aggregate(SlotRoles.None, (all, slot) => all | nodes[slot]!.Roles) & SlotRoles.AnyData;
         var takers = view.Declared.Serving((tiers & SlotRoles.Data) != 0 ? SlotRoles.AnyData : tiers | SlotRoles.Data) - slots;

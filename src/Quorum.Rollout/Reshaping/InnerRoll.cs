@@ -10,8 +10,9 @@ namespace Quorum.Rollout.Reshaping;
 internal static class InnerRoll
 {
     /// <summary>
-    /// Returns the slots that the roll covers, with their target task definitions. A slot whose role change comes later keeps its current
-    /// task definition. A slot that is being removed and is already down is left out, so that the roll does not wait for it.
+    /// Returns the slots to roll and the task definition that each must run. Slots change roles one at a time, so those that still await
+    /// their turn keep their current task definition. Stopped slots that are being removed are omitted, so that the roll does not wait for
+    /// them.
     /// </summary>
     /// <param name="last">The last roll's saved progress. It is needed only if a slot whose roles are changing is down.</param>
     public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? last)
@@ -52,8 +53,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Checks that a finished roll stopped its nodes gracefully. A roll makes this check only before it stops more slots. When a change
-    /// consists of several rolls, the last stop of each roll would otherwise go unchecked.
+    /// Checks that the previous roll stopped its nodes gracefully, before another roll begins. A roll checks each stop only just before the
+    /// next stop, so it never checks its own last stop.
     /// </summary>
     public static Finding? BadStopIn(RollResult roll) =>
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
@@ -61,11 +62,10 @@ internal static class InnerRoll
     public static RollWorld WithoutMarks(RollWorld world, Shape shape) =>
         world with { Elasticsearch = new Unmarked(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
-    /// <summary>
-    /// Returns the slots that get their new roles now, instead of one at a time. If the cluster never formed, these are all slots whose
-    /// roles change. Otherwise they are the slots that fail to start, because the normal procedure would wait for them forever. A failing
-    /// slot is left out if its vote is needed, or if its volume may hold shards that its new roles do not allow.
-    /// </summary>
+    /// <summary>Returns the slots that get their new roles immediately. Normally, slots change roles one at a time.</summary>
+    /// <remarks>If the cluster has never formed, no slot needs to wait. In a running cluster, only a slot that fails to start changes
+    /// immediately. Even that slot must wait if the cluster needs its vote, or if it may hold shards that its new roles do not
+    /// allow.</remarks>
     private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
     {
         if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.Changing : SlotSet.Empty;
@@ -109,7 +109,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Hides from a roll the allocation filters, shutdown records and voting exclusions that Quorum set to remove or change slots.
+    /// An Elasticsearch client that omits from its results the allocation filters, shutdown records and voting exclusions that Quorum set
+    /// to remove or change slots. A roll would otherwise halt because of these settings.
     /// </summary>
     private sealed class Unmarked(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
     {

@@ -3,7 +3,8 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// The master and data roles of every slot at one step of a change of slots or roles. A slot that does not exist has no roles.
+/// Maps each slot to its master and data roles, for example before or after a deployment. A slot that does not exist at that time has no
+/// roles.
 /// </summary>
 internal readonly struct Layout(ImmutableArray<SlotRoles> roles)
 {

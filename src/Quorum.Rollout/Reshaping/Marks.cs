@@ -54,14 +54,17 @@ internal sealed class Marks
         .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
         .Select(name => name[..^Signature.Length]);
 
-    /// <summary>Returns a filter in which these slots replace Quorum's entries. Entries that others added are kept.</summary>
+    /// <summary>
+    /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
+    /// </summary>
     public IReadOnlyList<string> FilterOf(SlotSet slots) =>
         [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
 
     public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsBeyond(slots, NameIn(record)));
 
-    // The "Beyond" methods look for Quorum's entries on any slot other than the given ones, including slots that no longer exist.
+    // The next three methods find the shutdown records, allocation filters and voting exclusions that Quorum set for slots other than the
+    // given ones. This includes slots that no longer exist.
     public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
 

@@ -59,8 +59,8 @@ internal static class Preparation
     {
         if (!view.Slots.ClusterRead) return view.Present.Serving(SlotRoles.Master);
 
-        // While role changes are pending, even yellow health is a reason to start a slot that is being removed. That slot may be the only
-        // node that can hold the missing replica.
+        // A role change requires a green cluster. If the cluster is yellow, start even the stopped slots that are due for removal, because
+        // no other node may be able to hold the missing replica.
         var health = view.Cluster.Health;
         var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.Changing.IsEmpty);
         return lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData) : SlotSet.Empty;

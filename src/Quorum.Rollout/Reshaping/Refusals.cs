@@ -27,8 +27,8 @@ internal static class Refusals
     }
 
     /// <summary>
-    /// Refuses a deployment that changes the Elasticsearch version and also removes slots or changes their roles. Elasticsearch never moves
-    /// a shard to a node with an older version, so shards could not return to the drained slots.
+    /// Refuses a deployment that upgrades Elasticsearch and also removes slots or changes their roles. Those changes move shards between
+    /// nodes, and Elasticsearch cannot move a shard from an upgraded node to an older one.
     /// </summary>
     private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
     {

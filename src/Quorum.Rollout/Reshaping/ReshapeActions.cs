@@ -2,7 +2,10 @@ using Quorum.Rollout.Driving;
 
 namespace Quorum.Rollout.Reshaping;
 
-/// <summary>Observes the cluster, executes decisions and keeps the in-memory state of one run. Losing that state is safe.</summary>
+/// <summary>
+/// Reads the cluster's state and carries out the steps that add slots, remove slots or change their roles. It saves nothing, because a
+/// later run can resume from what ECS and Elasticsearch report.
+/// </summary>
 internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort port, Policy policy)
 {
     private readonly HashSet<ReshapeKind> _done = [];
@@ -69,7 +72,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
         if (decision.Kind == ReshapeKind.Revive)
         {
-            // Forget our earlier service updates, because the roll has updated the services again.
+            // Stop waiting for ECS to show this run's earlier service updates. Starting the stopped slots has overwritten them.
             _memory = _memory with { Writes = [] };
         }
         else

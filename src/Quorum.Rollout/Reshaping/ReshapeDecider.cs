@@ -10,7 +10,7 @@ namespace Quorum.Rollout.Reshaping;
 internal static class ReshapeDecider
 {
     /// <summary>
-    /// The cases to evaluate, in order. The first decision that a case returns is used. The last case always returns one.
+    /// The functions that choose the next step. They are called in order until one returns a decision. The last one always does.
     /// </summary>
     private static readonly Func<ReshapeView, ReshapeDecision?>[] CasesInOrder =
     [
@@ -44,8 +44,8 @@ internal static class ReshapeDecider
     public static ReshapeDecision Halt(Finding why) => new(ReshapeKind.Halt) { Why = [why] };
 
     /// <summary>
-    /// Returns a decision to wait, or to halt for the same reason once the wait has timed out. A second timeout measures the time without
-    /// progress, so that a run that alternates between different waits also halts.
+    /// Returns a decision to wait, or to halt if the wait has timed out. Also halts if the run as a whole has made no progress for too
+    /// long. Otherwise a run that alternates between two short waits would never time out.
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {

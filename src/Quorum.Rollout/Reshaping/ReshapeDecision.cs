@@ -25,7 +25,10 @@ public enum ReshapeKind
     /// <summary>Delete the services of stopped slots.</summary>
     Remove,
 
-    /// <summary>Delete Quorum's shutdown records and allocation filters, except for the slots of this decision.</summary>
+    /// <summary>
+    /// Stop draining slots, by deleting Quorum's shutdown records and allocation filters. Only the slots listed in
+    /// <c>ReshapeDecision.Slots</c> keep draining.
+    /// </summary>
     EndDrain,
 
     ClearVotingExclusions,
@@ -38,7 +41,7 @@ public enum ReshapeKind
     MarkForRemoval,
 }
 
-/// <summary>The next thing to do, and why.</summary>
+/// <summary>The next step in adding slots, removing slots or changing their roles.</summary>
 public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
 {
     /// <summary>What the run waits for, or all reasons why it halts.</summary>

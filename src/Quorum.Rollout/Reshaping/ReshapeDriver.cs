@@ -3,9 +3,9 @@ using System.Collections.Immutable;
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Observes, decides, acts and waits until the cluster has the declared slots and roles. The driver stores nothing: if it is killed, the
-/// next run reads ECS and Elasticsearch and resumes, even if the declaration has changed. If there is nothing to reshape, it performs an
-/// ordinary roll. Use one instance per run.
+/// Adds slots, removes slots and changes their roles until the cluster matches its configuration. If the slots and roles already match, it
+/// only performs a roll. After a crash, the next run resumes from what ECS and Elasticsearch report, even if the configuration has changed.
+/// Create a new driver for each run.
 /// </summary>
 public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
 {
@@ -141,11 +141,12 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _rolls.Add(roll);
         _actions.Did(view, decision);
 
-        // If the cluster could not be read before the roll, it may still have filters or exclusions that Quorum must remove.
+        // If Elasticsearch was unreachable before the roll, do not finish yet. Quorum must still check for allocation filters and voting
+        // exclusions that an earlier run left behind.
         var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
         if (isAllDone) return End(roll.End);
 
-        // Continue even if an attempt to start stopped slots failed. The next decision then reports what the cluster lacks without them.
+        // Do not halt just because a stopped slot failed to start. The next step reports any missing master or shard copy.
         var continues = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
         return continues ? null : End(roll.End);
     }

@@ -17,7 +17,8 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 {
     public bool IsEmpty => Steps.IsEmpty && Refusals.IsEmpty;
 
-    /// <param name="ecs">The ECS state. Like <paramref name="cluster"/>, it must be read for the slots of <see cref="Shape.Goal"/>.</param>
+    /// <param name="ecs">The state of the ECS services. It must cover all slots in <see cref="Shape.Goal"/>, including those being removed.
+    /// The same applies to <paramref name="cluster"/>.</param>
     /// <param name="last">The size and duration of the last drain.</param>
     public static ReshapePlan Of(
         Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)

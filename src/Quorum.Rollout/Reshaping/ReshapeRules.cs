@@ -10,7 +10,10 @@ internal static class ReshapeRules
 {
     public const int LeastVoters = 3;
 
-    /// <summary>The rules in the order in which they are checked. Only those shared with the ordinary roll can be skipped.</summary>
+    /// <summary>
+    /// The safety rules for removing a slot or changing its roles, in the order in which they are checked. <c>--skip-rules</c> affects only
+    /// the rules that also apply to a roll.
+    /// </summary>
     private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
     [
         OfTheRoll("same-cluster"),
@@ -105,8 +108,8 @@ internal static class ReshapeRules
     }
 
     /// <summary>
-    /// Requires enough voting nodes now, and enough master-eligible nodes without the given slots. The second count includes nodes that do
-    /// not vote yet, because Elasticsearch leaves one master-eligible node out of the voting configuration if their number is even.
+    /// Checks that enough nodes vote now, and that enough master-eligible nodes remain after the given slots leave. The remaining nodes
+    /// need not all vote yet. For example, only three of four master-eligible nodes vote, and the fourth takes over when one leaves.
     /// </summary>
     private static Obstacle? ThreeVoters(ReshapeView view, SlotSet slots)
     {

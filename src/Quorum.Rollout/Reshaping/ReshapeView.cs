@@ -1,13 +1,11 @@
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
-/// Compares the observed cluster with the declared one to find the slots to add, change and remove. Each decision gets a new view.
+/// Compares the running cluster with its configuration to find the slots to add, change and remove. It is rebuilt before each step.
 /// </summary>
 internal sealed class ReshapeView
 {
-    /// <summary>
-    /// An empty placeholder for a roll's saved progress. In a change of slots or roles, only the individual rolls save progress.
-    /// </summary>
+    /// <summary>An empty placeholder. <c>RollView</c> requires a roll's saved progress, but this class uses it outside any roll.</summary>
     private static readonly RollRecord NoRecord = new() { RollId = "", Fingerprint = "" };
 
     public ReshapeView(
@@ -27,7 +25,9 @@ internal sealed class ReshapeView
         Changing = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
     }
 
-    /// <summary>True once this run has done the ordinary roll, which also finishes any interrupted roll.</summary>
+    /// <summary>
+    /// True once this run has done its initial roll, which starts new slots and updates the slots whose roles do not change.
+    /// </summary>
     public bool HasRolled { get; init; }
 
     public bool HasRevived { get; init; }
@@ -73,11 +73,16 @@ internal sealed class ReshapeView
     /// <summary>True when slots leave or change their roles, which an ordinary roll cannot handle.</summary>
     public bool Reshapes => !(Changing | Shape.Leaving).IsEmpty;
 
-    /// <summary>
-    /// Sorts the slots into the order in which they change. The criteria, by priority: slots that lose no role first; new masters first;
-    /// changes that have already begun first; slots that are down first; the elected master last if it loses its vote. Ties are sorted by
-    /// zone, so that both tiers keep some nodes when two node groups swap tiers.
-    /// </summary>
+    /// <summary>Sorts slots into the order in which they change roles or are removed.</summary>
+    /// <remarks>
+    /// The sort keys, most important first:
+    /// 1. Slots that keep all their current roles go first.
+    /// 2. Slots that become master-eligible go first.
+    /// 3. Slots whose change has already begun go first.
+    /// 4. Slots that are down go first.
+    /// 5. The elected master goes last if it loses the master role.
+    /// 6. Slots go zone by zone, so that neither tier loses all its nodes when two node groups swap tiers.
+    /// </remarks>
     public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
         .OrderBy(LosesRoles)
         .ThenByDescending(BecomesMaster)
@@ -106,9 +111,8 @@ internal sealed class ReshapeView
     public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
 
     /// <summary>
-    /// Returns the slots that are ready for a shutdown record of type <c>remove</c>, which takes them out of the load balancer. A slot is
-    /// ready if it is being removed, holds no shards, has a known node ID, and has no shutdown record from somebody else. It must hold no
-    /// shards because the record would pause their snapshots.
+    /// Returns the running slots that are due for removal and are fully drained, but have no Elasticsearch shutdown record yet. The record
+    /// takes a slot out of the load balancer. Creating it before the drain finishes would pause snapshots of the slot's shards.
     /// </summary>
     public SlotSet NeedingRecord(SlotSet slots)
     {

@@ -24,9 +24,9 @@ public interface IReshapePort
     ValueTask<string> ExplainAsync(ShardView shard, bool primary, string node, CancellationToken cancellation);
 }
 
-/// <summary>The dependencies of the reshaping driver.</summary>
-/// <param name="For">Returns the clients for one roll. Each roll needs its own clients, because they address slots by position in that
-/// roll's slot list. All rolls share one lock owner.</param>
+/// <summary>The clients and callbacks that Quorum uses to add slots, remove slots or change their roles.</summary>
+/// <param name="For">Creates the clients for a list of slots. A client identifies a slot by its index in that list, so each list needs its
+/// own clients. All clients must use the same owner for the cluster's lock.</param>
 public sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
 {
     /// <summary>
@@ -35,6 +35,8 @@ public sealed record ReshapeWorld(Func<Goal, RollWorld> For, IReshapePort Port)
     /// </summary>
     public Func<CancellationToken, Task>? BeforeFirstStep { get; init; }
 
-    /// <summary>Called with each new decision and a line that describes it. It is not called for an ordinary roll.</summary>
+    /// <summary>
+    /// Called with each new step and its description, such as "drain es-a2". The steps inside a roll are not reported here.
+    /// </summary>
     public Action<ReshapeDecision, string>? Decided { get; init; }
 }

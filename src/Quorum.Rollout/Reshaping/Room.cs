@@ -224,8 +224,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
 
     /// <summary>
-    /// Returns how many copies of one shard zone awareness allows on these slots, which are all in one zone. The number of zones includes
-    /// any zone that is being removed.
+    /// Returns the maximum number of a shard's copies that fit on the given slots of one zone. Zone awareness spreads the copies evenly
+    /// over all zones, including any zone that is being removed.
     /// </summary>
     private int InZone(SlotSet slots, int copies)
     {
@@ -246,7 +246,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     /// <summary>Holds a set of slots and the shards that must be on them.</summary>
     private sealed record Pool(string Name, SlotSet Slots, bool Shrinks, List<ShardView> Shards);
 
-    /// <summary>Sums up the shards of a pool that have the same number of copies.</summary>
+    /// <summary>The combined size of the shards that share the same slots and have the same number of replicas.</summary>
     /// <param name="Bytes">The total size of the shards, counting one copy of each.</param>
     private sealed record Load(Pool Pool, int Copies, long Bytes);
 }

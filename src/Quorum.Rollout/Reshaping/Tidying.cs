@@ -32,8 +32,8 @@ internal static class Tidying
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
-    /// Removes Quorum's allocation filters, shutdown records and voting exclusions, except for the given slots. A node that is stopping
-    /// also keeps them, so that it receives no shards and does not become a voter again.
+    /// Decides to remove the allocation filters, shutdown records and voting exclusions that Quorum no longer needs. They stay in place for
+    /// the given slots. They also stay for any node that is stopping, so that the node cannot receive shards or vote again.
     /// </summary>
     private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
     {
