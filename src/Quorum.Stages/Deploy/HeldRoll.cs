@@ -16,7 +16,8 @@ namespace Quorum.Deploy;
 internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {
     /// <summary>
-    /// Applies added and removed logins before the roll. A failure is only a warning, because the roll may repair the cluster.
+    /// Adds and removes logins before the roll. If this fails, the run warns and continues, because the cluster may be broken and need the
+    /// roll to recover.
     /// </summary>
     public async Task ApplyLoginsAsync()
     {

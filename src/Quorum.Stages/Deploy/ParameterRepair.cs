@@ -10,13 +10,14 @@ using Quorum.Secrets;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Restores a deployed cluster's missing SSM parameters. Each value is read from the cluster, derived from other data, or generated and
-/// then also set in the cluster. This runs before the stack update, whose guards need the <c>bootstrapped</c> parameter and a login.
+/// Restores a deployed cluster's missing SSM parameters. For example, a lost password is replaced in both SSM and Elasticsearch. The repair
+/// runs before the Pulumi update, because the update's safety checks need these parameters.
 /// </summary>
 internal sealed class ParameterRepair(StageContext context, IProgress<StageProgress> progress)
 {
     /// <returns>The names of the restored parameters.</returns>
-    /// <exception cref="StageException">The <c>bootstrapped</c> parameter cannot be restored from the nodes.</exception>
+    /// <exception cref="StageException">The parameter that records that the cluster has formed is missing and cannot be
+    /// restored.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);

@@ -15,8 +15,9 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy;
 
-/// <summary>Applies <c>infra/</c>, then creates the certificates and passwords that the task definitions refer to.</summary>
-/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
+/// <summary>Runs the Pulumi program in <c>infra/</c>, then creates the nodes' certificates and passwords.</summary>
+/// <param name="Confirm">The value of <c>--confirm</c>. Passing the cluster's name lets an outdated checkout undo newer
+/// deployments.</param>
 internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesStack;

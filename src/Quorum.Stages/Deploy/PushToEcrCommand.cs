@@ -81,7 +81,8 @@ internal sealed record PushToEcrCommand : Command
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
         var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
 
-        // Every push protects the image and attaches the SBOM, so report these steps only if the image was already in the registry.
+        // These two steps are routine for a newly pushed image. Report them only when they had to be done for an image that was already in
+        // ECR.
         if (existing is not null && addedProtection) done.Add("protected the image from ECR's lifecycle policy");
         if (existing is not null && addedSbom) done.Add("attached the SBOM");
 

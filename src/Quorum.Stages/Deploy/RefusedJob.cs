@@ -23,8 +23,8 @@ internal static class RefusedJob
         public override Effect Effect => Effect.ChangesCluster;
 
         /// <summary>
-        /// False, so that an interrupted run is not recorded as unfinished. No build target could resume it, and the next CI job completes
-        /// the work anyway.
+        /// False: Quorum does not record this command as unfinished if it is interrupted. Users cannot rerun it directly, and the next CI
+        /// job applies the login changes anyway.
         /// </summary>
         public override bool IsRecorded => false;
 

@@ -28,10 +28,11 @@ using Quorum.Verification;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Rolls the cluster to the new image and the declared slots, while test writes verify that no acknowledged write is lost. If it is
-/// interrupted, running it again resumes the roll.
+/// Restarts the nodes with the new image, and adds or removes slots to match the profile. Test writes verify that no acknowledged write is
+/// lost. Running the command again resumes an interrupted roll.
 /// </summary>
-/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
+/// <param name="Confirm">The value of <c>--confirm</c>. Passing the cluster's name lets an outdated checkout undo newer
+/// deployments.</param>
 internal sealed record RollServiceCommand(string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;

@@ -14,7 +14,7 @@ namespace Quorum.Destroying;
 /// </summary>
 internal sealed class ClusterShutdown(StageContext context)
 {
-    /// <summary>How long to wait. This allows for a node that uses its entire stop timeout.</summary>
+    /// <summary>How long to wait for ECS to stop the tasks or remove the services. This is longer than a node's stop timeout.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);

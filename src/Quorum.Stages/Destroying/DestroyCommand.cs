@@ -56,7 +56,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             throw new StageException("Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.Confirming);
         }
 
-        // Record that Destroy has begun. Quorum's AWS clients normally do this before their first change, but Pulumi does not use them.
+        // Record in SSM that Destroy is in progress. This happens automatically before a change through the AWS SDK, but not before a
+        // change through Pulumi.
         await run.Work.BeforeAsync(Change.Prepares);
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
@@ -137,8 +138,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     }
 
     /// <summary>
-    /// Refuses Destroy while a change to the slots or their roles is unfinished. A later Deploy would start only the declared slots with
-    /// their declared roles, and could then lack master votes or shard copies that had not yet moved to those slots.
+    /// Refuses Destroy while a deployment that changes the slots or their roles is unfinished. The old slots may still hold shards or
+    /// master votes. If the cluster were redeployed from its kept volumes, those shards and votes would be missing.
     /// </summary>
     private static async Task RequireOneShapeAsync(
         StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)

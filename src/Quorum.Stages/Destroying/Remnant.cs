@@ -4,8 +4,7 @@ namespace Quorum.Destroying;
 internal sealed record Remnant(string What, string Price)
 {
     /// <summary>
-    /// Whether a later deployment could recover the cluster's data from this resource. Such a deployment also needs the other resources
-    /// that remain after Destroy.
+    /// Whether the resource holds data from which the cluster could be redeployed, as a data volume or the snapshot bucket does.
     /// </summary>
     public bool KeepsData { get; init; }
 

@@ -64,7 +64,8 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
             .Where(volume => volume.State?.Value is not ("deleting" or "deleted") && !TaggedInstances.CameWithItsInstance(volume))
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag) ?? "");
 
-        // A slot finds its volume by tag. If only one volume has the slot's tag, that volume belongs to the stack.
+        // Find the volumes that Pulumi does not manage. If Pulumi manages a volume for a slot and only one volume has that slot's tag,
+        // assume that they are the same volume.
         var outside = bySlot.Where(slot => slot.Count() > 1 || stack.Named(DriftGuard.VolumeOf(slot.Key)) is null)
             .SelectMany(slot => slot)
             .ExceptBy(stack.OfType(AwsTypes.Volume).Select(volume => volume.Id), volume => volume.VolumeId);

@@ -11,7 +11,7 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
 
     private BackupBucket? Bucket => settings.Infra.Snapshots.Bucket;
 
-    /// <summary>A pattern that matches only the backup bucket's folders that this cluster's IAM role could write to.</summary>
+    /// <summary>A wildcard pattern that matches this cluster's folders in the backup bucket, and no other cluster's.</summary>
     private string BackupPattern => BackupBucket.FolderStart(settings.ClusterName, settings.AccountId, settings.Region) + "*";
 
     public IEnumerable<string> List(string verb)

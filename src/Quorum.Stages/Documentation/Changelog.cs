@@ -8,8 +8,8 @@ internal sealed partial class Changelog(string text)
     public const string FileName = "CHANGELOG.md";
 
     /// <summary>
-    /// The changelog headings that list what a team must do after updating Quorum, in order. The "Do this first" steps of all releases come
-    /// first, because a later step may deploy, and the deployment needs those steps to be done.
+    /// The changelog headings that list a team's steps after a Quorum update. If an update spans several releases, every release's "Do this
+    /// first" steps are printed first, because they must be done before any step that deploys.
     /// </summary>
     private static readonly string[] StepsHeadings = ["### Do this first", "### Do this once after the update"];
 

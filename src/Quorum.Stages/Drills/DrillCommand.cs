@@ -22,8 +22,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override void Check() => ReadKind();
 
     /// <summary>
-    /// Cleans up after a failed run by removing any fault that an earlier, interrupted drill left behind. If this cleanup fails, that drill
-    /// stays recorded as unfinished. A drill that is not interrupted removes its own fault, even when it fails.
+    /// Handles a failure while resuming an interrupted drill. Removes the fault that the drill injected, for example by unpausing a node.
+    /// If the fault cannot be removed, the drill stays recorded as unfinished.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
@@ -85,7 +85,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         return StageOutcome.Planned(Name, summary);
     }
 
-    /// <exception cref="InputException">The kind is unknown, or the settings do not let a drill write.</exception>
+    /// <exception cref="InputException">The drill kind is unknown, or test writes are disabled (<c>WriteProbe</c> is false).</exception>
     private DrillKind ReadKind()
     {
         var kind = DrillKind ?? "";

@@ -38,8 +38,8 @@ internal sealed class Configuration(QuorumSettings settings)
     private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
 
     /// <summary>
-    /// Lists the nodes' settings and file hashes for the given slots. These need not be the declared slots: a run that skips
-    /// <c>ProvisionInfra</c> deploys to the slots that already exist.
+    /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
+    /// the nodes that exist in AWS may differ from the nodes in the profile.
     /// </summary>
     public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
     {

@@ -19,7 +19,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private Deployed Deployed => record.Deployed;
 
-    /// <summary>Whether an incomplete deployment applied the cluster's logins from commits or edits that this checkout may lack.</summary>
+    /// <summary>Whether this checkout may be missing login changes that an earlier, unfinished deployment applied.</summary>
     public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
@@ -62,8 +62,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     }
 
     /// <summary>
-    /// Returns whether a change comes from this checkout's own commits, rather than undoing someone else's deployment. If those commits
-    /// removed a user, disabling that user qualifies even if someone else has since changed the user's permissions.
+    /// Returns true if a login change was made in this checkout's commits, and false if it would only undo someone else's deployment. A
+    /// user's removal in these commits always returns true, even if someone else has since edited that user.
     /// </summary>
     public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
     {
@@ -89,7 +89,8 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || IsDeliberateRevert(gap)) return [];
         if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
-        // Compare with the last common commit first. It accounts for most differences, so later commits rarely need to be read.
+        // For speed, start with the merge base of the checkout and the deployed commit. It usually has the deployed values, and the later
+        // commits then need not be read.
         var undone = ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
         return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
     }

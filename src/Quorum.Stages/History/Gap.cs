@@ -9,14 +9,14 @@ namespace Quorum.History;
 internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
     /// <summary>
-    /// The last commit that the checkout shares with the deployed commit, and the checkout's commits after it. A deployment needs no
-    /// confirmation to remove something that one of these commits declared.
+    /// The checkout's commits, starting at its merge base with the deployed commit. If an item existed in one of these commits and is now
+    /// gone, it was deleted on purpose, and Deploy removes it without asking for confirmation.
     /// </summary>
     public IReadOnlyList<string> Since { get; private init; } = [];
 
     /// <summary>
-    /// Whether earlier Quorum releases also required confirmation for this reason. If so, a confirmation stored in a parameters file is
-    /// still accepted, for compatibility.
+    /// Whether the user may confirm the deployment in a parameters file instead of on the command line. For compatibility, this is allowed
+    /// in the cases where older Quorum releases already asked for confirmation.
     /// </summary>
     public bool WasAskedBefore { get; private init; }
 

@@ -8,7 +8,7 @@ namespace Quorum.History;
 /// </summary>
 internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
 {
-    /// <summary>Finds the refusal among the causes of a failure, or returns null.</summary>
+    /// <summary>Searches an exception and its inner exceptions for a <c>HeldBackException</c>. Returns null if there is none.</summary>
     public static HeldBackException? In(Exception? failure) =>
         failure is null ? null : failure as HeldBackException ?? In(failure.InnerException);
 }

@@ -4,9 +4,9 @@ using Quorum.Pipeline;
 
 namespace Quorum.History;
 
-/// <summary>The result of comparing a checkout with the stored description of what is deployed.</summary>
-/// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
-/// <param name="Rollback">Null when no rollback is in effect.</param>
+/// <summary>What deploying this checkout would change, compared with the deployment history.</summary>
+/// <param name="Content">A hash of the checkout's image tag and node settings.</param>
+/// <param name="Rollback">Whether an earlier rollback blocks this deployment. Null if no rollback is in effect.</param>
 internal sealed record NextDeployment(
     DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string Content, RollbackVerdict? Rollback)
 {
@@ -14,8 +14,8 @@ internal sealed record NextDeployment(
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
     /// <summary>
-    /// Whether running Rollback now would revert exactly the node configuration in this checkout. False if that configuration has already
-    /// been rolled back.
+    /// Whether this checkout has the node configuration that a Rollback command would now remove from the cluster. False if that
+    /// configuration was already rolled back.
     /// </summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
         && Record.History.RollbackPoint is { } point

@@ -18,16 +18,17 @@ internal sealed record Removal(string Verb, string Name = "")
     public bool IsOfAccess { get; init; }
 
     /// <summary>
-    /// Whether the change overwrites a deployed value, even if nothing is lost. Earlier Quorum releases did not require confirmation for
-    /// such changes.
+    /// Whether the deployment would overwrite a setting or file that was deployed from another checkout. Older Quorum releases did this
+    /// without asking for confirmation.
     /// </summary>
     public bool IsUndoing { get; private init; }
 
-    /// <summary>The id of the affected definition, if any.</summary>
+    /// <summary>The ID of the affected item, such as <c>user shop</c>, or null.</summary>
     public string? About { get; init; }
 
     /// <summary>
-    /// Returns whether the given files declare the affected definition exactly as it is deployed. Null if no definition is affected.
+    /// Tests whether a commit's <c>cluster/</c> folder defines this item (a user, for example) exactly as it is deployed. Null if the item
+    /// does not come from <c>cluster/</c>.
     /// </summary>
     public Func<IReadOnlyList<Definition>, bool>? IsDeclaredBy { get; init; }
 
@@ -38,8 +39,8 @@ internal sealed record Removal(string Verb, string Name = "")
         new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
 
     /// <summary>
-    /// Returns one line for each action, with the names of all affected items. If a line already says what a definition would lose, the
-    /// general "undo a deployed change" line for that definition is omitted.
+    /// Formats the removals, one line for each action, such as "disable user shop and user support". An item that is listed under a
+    /// specific action is not listed again under "undo a deployed change".
     /// </summary>
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [

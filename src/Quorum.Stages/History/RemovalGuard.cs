@@ -14,13 +14,13 @@ namespace Quorum.History;
 /// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
 internal sealed class RemovalGuard(StageContext context, string? confirm)
 {
-    /// <summary>The label under which a stage's result reports that the deployment reverts deployed commits.</summary>
+    /// <summary>The opening words of the notice that a deployment reverts commits: "goes back from the deployed commit …".</summary>
     public const string GoesBack = "goes back";
 
     /// <summary>The command that an error message tells the user to run again.</summary>
     public Advice Command { get; init; } = Advice.Again;
 
-    /// <summary>Whether the run is only a preview. In a preview, a pull request is treated as the main branch.</summary>
+    /// <summary>Whether the run is only a preview. A pull request is previewed as if it were already merged into the main branch.</summary>
     public bool IsPreview { get; init; }
 
     /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore reverts nothing in the stack.</summary>
@@ -86,7 +86,10 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         await context.Deployed.NoteLoginsAsync(DeclaredContent, keepsEarlier: false, cancellation);
     }
 
-    /// <summary>Applies the login changes from this checkout's own commits after the rest of the deployment has been refused.</summary>
+    /// <summary>
+    /// Adds and removes logins even though the deployment was refused. Only changes made in this checkout's commits are applied, so that
+    /// nobody else's changes are undone.
+    /// </summary>
     public async Task<IReadOnlyList<Change>> ApplyOwnLoginsAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {

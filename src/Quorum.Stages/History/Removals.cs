@@ -62,8 +62,8 @@ internal sealed class Removals(StageContext context)
                    select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
             ];
 
-            // Compare each file with the hash that was stored when it was deployed. If no hash was stored, the last deployment did not
-            // declare the definition.
+            // Tests whether a commit defines this item exactly as it was deployed, by comparing hashes. An item that is absent from both
+            // the commit and the last deployment also counts as a match.
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);

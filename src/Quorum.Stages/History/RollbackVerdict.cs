@@ -5,10 +5,10 @@ using Quorum.Infra;
 namespace Quorum.History;
 
 /// <summary>
-/// The data needed to decide whether an earlier rollback blocks the deployment of a checkout. Each manifest (a list of settings and file
-/// hashes) is null if it is unknown.
+/// The data needed to decide whether an earlier rollback blocks the deployment of a checkout. A null property means that the value is
+/// unknown.
 /// </summary>
-/// <param name="Content">The hash of the content that the checkout would deploy to the nodes.</param>
+/// <param name="Content">A hash of the checkout's image tag and node settings.</param>
 internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
 {
     public Manifest? Rejected { get; init; }
@@ -45,8 +45,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var (deployed, content, wanted) = facts;
         var (bad, good) = (deployed.Rejected!, deployed.BeforeRejected ?? deployed.Nodes);
 
-        // Recognizing a fix requires the configurations from before and after the bad deployment. If either is unknown, the rollback stays
-        // in effect until the checkout exactly matches the earlier configuration.
+        // Without the configurations from before and after the bad deployment, Quorum cannot tell whether the checkout fixes the bad
+        // change. The nodes then stay rolled back until the checkout matches the last good configuration exactly.
         if (facts is not { Rejected: { } rejected, Before: { } before })
         {
             var isReverted = content != bad.Content && (content == good?.Content || facts.Before?.ChangesTo(wanted) is []);
@@ -61,8 +61,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var verdict = new RollbackVerdict(corrected is [], Lines(kept.Concat(secrets)), Lines(others));
         if (changes is not []) return verdict;
 
-        // Here, the rolled-back deployment changed only secure settings, the Quorum release or comments. Only in this case does another
-        // change of that kind count as a fix and unblock deployments.
+        // The rolled-back deployment changed only secure settings, the Quorum release or comments, so the fix must be there too. For
+        // example, if a secure setting was rolled back, storing a new value for it unblocks deployments.
         if (facts.RejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == facts.RejectedSecrets.Count };
         if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
         return bad.Release == QuorumRelease.Own

@@ -8,8 +8,8 @@ namespace Quorum.History;
 internal static class RunStarter
 {
     /// <summary>
-    /// Returns true if the run is on a workstation, or if a user set the workflow input <c>commit</c>. A run started by another workflow
-    /// also has that input, so it counts only if its input <c>chosen-by-person</c> is true.
+    /// Returns true if a person chose the commit to deploy, by running on a workstation or by entering the workflow input <c>commit</c>. If
+    /// a bot started the workflow, the input <c>chosen-by-person</c> must also be true.
     /// </summary>
     /// <param name="variable">Reads an environment variable.</param>
     public static bool IsAPersonsChoice(Func<string, string?> variable)

@@ -3,18 +3,19 @@ using Quorum.Cluster.Deployments;
 namespace Quorum.History;
 
 /// <summary>
-/// Compares the deployed version, the checkout and their common ancestor, as a git merge does. A difference counts as the checkout's own
-/// change if the common ancestor has the deployed value. Otherwise, the checkout would undo someone else's change.
+/// Finds out who changed a value, as a three-way git merge does. For example, the heap is 8g in the cluster and 4g in the checkout. If
+/// their common ancestor has 8g, the checkout made the change. If it has 4g, someone else deployed 8g, and the checkout would undo that.
 /// </summary>
 internal static class ThreeWay
 {
-    /// <summary>Returns the changes that would overwrite a deployed value that the given versions of the checkout never had.</summary>
-    /// <param name="common">The configuration at the last common commit and at each later commit of the checkout. The later commits are
-    /// needed because a squash merge adds a deployed value to the checkout in a new commit.</param>
+    /// <summary>Returns the changes that would undo someone else's work, by overwriting a value that was never in this checkout.</summary>
+    /// <param name="common">The checkout's configuration at each commit from the merge base onward. The merge base alone is not enough,
+    /// because the deployed value may have arrived later in a squash merge.</param>
     public static List<Difference> Undone(Manifest deployed, Manifest wanted, IEnumerable<Manifest> common) =>
         Undone(deployed.ChangesTo(wanted), common, (change, version) => version[change.Item] == change.From);
 
-    /// <param name="hasDeployedValue">Returns whether a version has the value that a change would replace.</param>
+    /// <param name="hasDeployedValue">Returns whether the given commit contains the deployed value that the given change would
+    /// overwrite.</param>
     public static List<TChange> Undone<TChange, TVersion>(
         IEnumerable<TChange> changes, IEnumerable<TVersion> common, Func<TChange, TVersion, bool> hasDeployedValue)
     {

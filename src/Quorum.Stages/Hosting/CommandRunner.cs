@@ -108,8 +108,8 @@ internal sealed class CommandRunner : IAsyncDisposable
     }
 
     /// <summary>
-    /// Switches to the settings that an earlier command produced. New clients are needed, because the embedded AWS may now use another
-    /// port.
+    /// Recreates the AWS clients if an earlier command changed the run's settings. For example, LocalUp may have started the embedded AWS
+    /// on a different port.
     /// </summary>
     private async Task AdoptSettingsAsync()
     {
@@ -124,8 +124,8 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> WorkAsync(Command command, IOutput output, CancellationToken interrupt)
     {
-        // Losing the lock cancels the command only if this runner created the context. A context that the calling program created must
-        // remain usable afterwards.
+        // Cancel the command if the run loses the cluster's lock. Do not do this for a StageContext that the caller supplied: the caller
+        // may reuse it, and every later command would be cancelled too.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
         var run = new CommandRun(Context, Results, output, stop.Token);

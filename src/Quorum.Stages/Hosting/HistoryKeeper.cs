@@ -26,7 +26,8 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
     }
 
     /// <summary>
-    /// Records a failure in the run's history entry. An interrupted run must exit quickly, so its entry stays unfinished.
+    /// Marks the run as failed in the deployment history. Does nothing if the run was interrupted, because the process must then exit
+    /// quickly.
     /// </summary>
     public static async Task FailAsync(Command command, CommandRun run, Exception failure)
     {

@@ -5,7 +5,7 @@ using Quorum.Running;
 
 namespace Quorum.Hosting;
 
-/// <summary>Runs one command through the runner, on a context that the calling program created.</summary>
+/// <summary>Runs a single command for a program that uses Quorum as a library and supplies its own <c>StageContext</c>.</summary>
 /// <param name="cluster">The cluster to work on. If null, the command looks up the provisioned cluster.</param>
 internal sealed class SingleRun(StageContext context, ProvisionedCluster? cluster = null)
 {

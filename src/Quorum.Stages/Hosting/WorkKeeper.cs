@@ -102,7 +102,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
     public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
 
-    /// <summary>Stops tracking the changes that the AWS clients make, and leaves the record of unfinished work unchanged.</summary>
+    /// <summary>Stops tracking the current command. If the command is recorded in SSM as unfinished, that record stays.</summary>
     public void Leave()
     {
         _hasChanged |= _open is { HasChanged: true };

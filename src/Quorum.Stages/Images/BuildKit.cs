@@ -7,9 +7,8 @@ using Quorum.Foundation;
 namespace Quorum.Images;
 
 /// <summary>
-/// Builds an image for a different CPU architecture on a Docker engine that uses the containerd image store. On such an engine, the classic
-/// builder either fails or uses base image layers of the wrong architecture. This class runs the Docker CLI, because BuildKit requires a
-/// gRPC client.
+/// Builds an image for another CPU architecture with BuildKit. Docker's classic builder cannot do this correctly if the engine uses the
+/// containerd image store. This class runs the Docker CLI, because calling BuildKit directly would require a gRPC client.
 /// </summary>
 internal sealed class BuildKit(string dockerCommand)
 {

@@ -1,6 +1,7 @@
 namespace Quorum.Deploy.Guards;
 
 /// <summary>
-/// Thrown when a preview cannot get the data that a guard needs. The guard is reported as "not checked", with this reason.
+/// Thrown when a preview cannot read the data that a safety check needs. The preview then lists that check as "not checked", with this
+/// exception's message as the reason.
 /// </summary>
 internal sealed class NotCheckedException(string reason) : Exception(reason);

@@ -17,8 +17,10 @@ using Quorum.Verification;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>Evaluates the guards for <c>Plan --since</c>, using the earlier plan and the current plan instead of the AWS account.</summary>
-/// <param name="final">The settings for the deployment's final stack update.</param>
+/// <summary>
+/// Runs the safety checks for <c>Plan --since</c>. They compare the current plan with an earlier plan, and do not query AWS.
+/// </summary>
+/// <param name="final">The cluster's settings without the slots that the deployment removes.</param>
 internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster before, KeptPlan now, StackPlan stack, QuorumSettings final)
 {
     public StageException? MissingPin { get; init; }
@@ -42,8 +44,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Place.RequireSameHome(before.Home)) : null);
 
     /// <summary>
-    /// Refuses an unsafe stack update. If the two plans are for different stacks, their resources are not compared. Every resource would
-    /// differ, and those errors would bury the error about the wrong stack.
+    /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. Resources are compared only if the earlier
+    /// plan and the current plan are for the same stack. A separate check reports a different stack.
     /// </summary>
     public Problem? UnsafeUpdate() => Together(
         OtherStack() is null ? Problem.Of(RequireSafe) : null,
@@ -52,7 +54,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     public Problem? ImpossibleRoll() => Together(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
 
     /// <summary>
-    /// Adds advice on how to override a refusal in the profile, because a pull request's check takes no command-line options.
+    /// Adds advice to a failed safety check: in a pull request, override the check by editing the profile. The pull request's author cannot
+    /// pass <c>--allow</c> to the CI job.
     /// </summary>
     public Problem WithConsentInTheProfile(Problem refusal)
     {
@@ -65,7 +68,10 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
 
     private static Problem? Together(params Problem?[] refusals) => Problem.Of(Problem.Refusal(refusals));
 
-    /// <summary>Refuses a version change that AllowVersions permits but that the roll's upgrade rule would still reject.</summary>
+    /// <summary>
+    /// Refuses an Elasticsearch version change after which the nodes could not start. The AllowVersions parameter cannot override this
+    /// check.
+    /// </summary>
     private StageException? NeverStarts()
     {
         if (before.Running is not [var running] || VersionGuards.Judge(VersionStep) is not null) return null;

@@ -61,8 +61,8 @@ internal static class SecretGuards
     }
 
     /// <summary>
-    /// Reads the certificates' expiry dates. ProvisionInfra normally corrects the dates that are recorded in SSM. If that stage was
-    /// skipped, this method corrects them, except in a preview.
+    /// Reads the certificates' expiry dates, which Quorum keeps in SSM. If a deployment skipped ProvisionInfra, this method also does that
+    /// stage's job of updating any stored date that does not match its certificate.
     /// </summary>
     public static async Task<CertificateDates?> ReadLivesAsync(GuardedRun run)
     {

@@ -60,8 +60,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             PushesImage = digest is null,
             Stack = stack,
 
-            // On the embedded AWS, ChangesState is true even for a configuration change without effect, so compare the stack's outputs
-            // instead.
+            // The embedded AWS reports a changed stack even if an edited setting has no effect. To detect a real change there, compare the
+            // stack's outputs.
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),
@@ -76,8 +76,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     }
 
     /// <summary>
-    /// Returns a part of the plan, or null if that part was refused. A safety check has already reported the reason, and the other parts
-    /// are still shown.
+    /// Awaits one part of the plan, such as the Pulumi preview. If that part fails, returns null so that the rest of the plan can still be
+    /// shown. The plan's safety checks report the failure.
     /// </summary>
     private static async Task<T?> UnlessRefusedAsync<T>(Task<T> part) where T : class
     {

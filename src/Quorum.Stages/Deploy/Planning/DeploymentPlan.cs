@@ -28,7 +28,7 @@ public sealed record DeploymentPlan(
 
     internal IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The warnings and advice from the sections. A brief plan leaves out the sections, but still prints these lines.</summary>
+    /// <summary>Warnings and advice that are printed even when the plan's details are hidden.</summary>
     internal IReadOnlyList<string> Notes { get; init; } = [];
 
     /// <summary>A sentence on what the checkout was compared with.</summary>

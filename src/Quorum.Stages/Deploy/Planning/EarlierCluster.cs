@@ -17,9 +17,7 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
 
     public StackPlace Place { get; } = new(settings);
 
-    /// <summary>
-    /// Whether the settings specify a different cluster in a different stack, so that deploying does not affect the earlier cluster.
-    /// </summary>
+    /// <summary>Whether the checkout and the earlier plan describe two separate clusters, each with its own Pulumi stack.</summary>
     public bool IsOfAnotherCluster => !Place.IsOf(Owner) && !Home.MayBe(Place.Home);
 
     public InfraOutputs? Present =>

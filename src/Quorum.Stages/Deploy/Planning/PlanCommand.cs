@@ -36,8 +36,8 @@ internal sealed record PlanCommand(string Root, string? Since) : View
         if (github.IsActive) github.AppendSummary(text.ForSummary());
         if (plan.Refusal is not null) throw plan.Refusal;
 
-        // Only warn that an administrator must apply the change. The change may be correct, and a failed check would keep the pull request
-        // from ever being merged.
+        // A change that needs an administrator gets a warning, not an error. An error would block the pull request even if the change is
+        // correct.
         if (plan.Administrator is not null)
             github.Annotate(AnnotationLevel.Warning, plan.Administrator, $"{run.Settings.ClusterName} needs an administrator");
     }
@@ -46,7 +46,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         if (commit is null) return "";
 
-        // Skip this check in a workflow, which adds its own folders to the checkout.
+        // Do not look for uncommitted changes in GitHub Actions. The workflow adds folders to the checkout, which would count as changes.
         var hasEdits = !isWorkflow && new Checkout(Root).IsDirty();
         return $" at {Checkout.Short(commit)}{(hasEdits ? " with uncommitted changes" : "")}";
     }

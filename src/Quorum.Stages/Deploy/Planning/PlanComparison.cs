@@ -66,7 +66,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         return cuts.Concat(gone.Select(id => new Removal(id.StartsWith("user ", StringComparison.Ordinal) ? "disable" : "remove", id)));
     }
 
-    /// <summary>Returns the settings for the deployment's final stack update, after the slots to be removed have been drained.</summary>
+    /// <summary>Returns the cluster's settings as they will be at the end of the deployment, without the slots that it removes.</summary>
     private QuorumSettings FinalSettings()
     {
         if (before.Present is null) return settings;

@@ -25,7 +25,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
 
     public bool PushesImage { get; init; }
 
-    /// <summary>Null when the preview of the stack was refused.</summary>
+    /// <summary>The changes that Pulumi would make, or null if they could not be previewed.</summary>
     public StackPlan? Stack { get; init; }
 
     public bool ChangesOutputs { get; init; }
@@ -40,7 +40,7 @@ internal sealed record PlanFacts(InfraPlan Infra, string Image, string Resources
     /// <inheritdoc cref="RemovalGuard.DescribeRevertAsync"/>
     public string? WayBack { get; init; }
 
-    /// <summary>Additional effects that depend on the kind of comparison, such as replaced API keys or a new Quorum release.</summary>
+    /// <summary>Anything else that Deploy would do, such as replacing an API key or applying a new Quorum release.</summary>
     public IReadOnlyList<PlanEffect> Others { get; init; } = [];
 
     /// <summary>The refusals and the warnings.</summary>

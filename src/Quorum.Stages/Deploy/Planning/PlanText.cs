@@ -4,8 +4,8 @@ using Quorum.Pipeline;
 
 namespace Quorum.Deploy.Planning;
 
-/// <summary>Writes a plan for a terminal and for a step summary. What a reviewer must know comes first.</summary>
-/// <param name="subject">The cluster and the commit.</param>
+/// <summary>Formats a plan for a terminal or a GitHub Actions job summary, with the most important information first.</summary>
+/// <param name="subject">The cluster's name and the commit, for the headline.</param>
 internal sealed class PlanText(DeploymentPlan plan, string subject)
 {
     public string Headline => $"{subject}: Deploy would {Verdict}";
@@ -57,7 +57,7 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         }
     }
 
-    /// <summary>Returns the plan without its sections, but with all warnings and everything that was not checked.</summary>
+    /// <summary>Returns the short form of the plan: its headline, its warnings, and the checks that could not be run.</summary>
     public string Brief()
     {
         var lines = Opening.Union(plan.Notes.Where(note => note.Length > 0));

@@ -30,8 +30,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private const string UnknownDigest = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 
     /// <summary>
-    /// A placeholder for the DNS name of a load balancer that does not exist yet. Any name works, because a task definition depends only on
-    /// whether there is a load balancer.
+    /// A placeholder for the DNS name of a load balancer that does not exist yet. The name does not affect the preview, because it does not
+    /// appear in any task definition.
     /// </summary>
     private const string UnknownBalancer = "planned.invalid";
 
@@ -41,11 +41,14 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
     /// <summary>
-    /// A warning that a rollback is in effect and the nodes keep their configuration, or null if no rollback is in effect.
+    /// A warning that an earlier rollback prevents Deploy from changing the nodes' configuration. Null if Deploy is not blocked.
     /// </summary>
     public string? Held { get; private init; }
 
-    /// <summary>The lines to print even if no slot restarts: outdated instances and skipped safety rules. A line may be empty.</summary>
+    /// <summary>
+    /// Notes about outdated instances and skipped safety rules, which the plan prints even if no slot restarts. Some entries may be empty
+    /// strings.
+    /// </summary>
     public IReadOnlyList<string> Notes { get; private init; } = [];
 
     /// <summary>The safety rule that would halt the roll before any node is stopped.</summary>
@@ -54,8 +57,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     /// <summary>The first safety rule that is not satisfied yet, and would make the roll wait.</summary>
     public Finding? Wait { get; private init; }
 
-    /// <summary>Creates the preview. It logs in as the smoke test's user and only reads, so a plan needs only read permissions.</summary>
-    /// <param name="cluster">Null unless the run has already found the cluster.</param>
+    /// <summary>Previews the roll. Only read permissions are needed: the preview queries Elasticsearch as the smoke test's user.</summary>
+    /// <param name="cluster">The cluster, or null to look it up.</param>
     public static async Task<RollPreview> CreateAsync(
         StageContext context, ProvisionedCluster? cluster, PlannedImage build, CancellationToken cancellation)
     {
@@ -171,7 +174,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             .. SlotNote.Each(getsCertificate ? staying : [], SlotNote.NewCertificate),
         ];
 
-        // Slots are added and volumes are grown before any restart, which may resolve whatever blocks the restarts now.
+        // Do not predict that the roll will halt if the deployment also changes slots or grows volumes. New slots and larger volumes are
+        // ready before the first restart, and may fix the problem, such as a full disk.
         var keepsShape = steps.Count == 0 && !LargerVolumes(context, cluster.Infra).Any();
         return new(text, rolls, cluster, refusal)
         {
@@ -185,7 +189,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     private static Task<StageException?> SecondVolumeAsync(StageContext context, IEnumerable<string> slots, CancellationToken stop) =>
         new DuplicateVolumes(context.Aws.Ec2, context.Settings, stop).RefusalAsync([.. slots]);
 
-    /// <summary>Refuses a version change that AllowVersions permits but that the roll's upgrade rule would still reject.</summary>
+    /// <summary>
+    /// Refuses an Elasticsearch version change that a rolling restart cannot make. The AllowVersions parameter cannot override this check.
+    /// </summary>
     private static StageException? UpgradePathRefusal(StageContext context, RollPlan? roll)
     {
         if (roll is null || context.Settings.AllowVersions.Count == 0) return null;
@@ -226,8 +232,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var staying = StayingSlots(context, cluster.Infra, reshaped);
         if (staying.Count == 0) return null;
 
-        // Slots that are being removed or change roles get no new task definition here. Include them anyway, because the other slots' task
-        // definitions list the zones of all slots.
+        // Every task definition lists the zones of all slots. To get that list right, also include the slots that are being removed or are
+        // changing roles.
         var others = cluster.Infra.Slots
             .Where(slot => reshaped.Contains(slot.Name))
             .Select(slot => slot with { Leaving = true });
@@ -250,13 +256,13 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
         var seen = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
-        // Ignore the exclusions that Quorum set in order to remove slots or change their roles. A real deployment ignores them too, so they
-        // do not block the roll.
+        // Quorum excludes a node from shard allocation or voting before it removes the node or changes its roles. These exclusions do not
+        // block a real roll, so the preview ignores them.
         var unmarked = seen with { Cluster = new Marks(seen.Cluster, completeGoal).Hidden(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 
-    /// <summary>Returns the slots that stay and keep their roles, as the settings declare them.</summary>
+    /// <summary>Returns the existing slots that are neither removed nor given new roles, with their new settings applied.</summary>
     private static List<SlotOutputs> StayingSlots(StageContext context, InfraOutputs present, HashSet<string> reshaped)
     {
         var staying =
