@@ -18,10 +18,10 @@ internal sealed partial class ClusterContent
     /// <summary>The users whose login in SSM does not work, with the reason. Empty if the run has no permission to read logins.</summary>
     public Dictionary<Id, string> BrokenLogins { get; } = [];
 
-    /// <summary>The settings of the planned <c>elasticsearch.yml</c> that have a single value.</summary>
+    /// <summary>The settings in the checkout's <c>elasticsearch.yml</c>. Settings with several values are omitted.</summary>
     public IReadOnlyDictionary<string, string> NodeSettings { get; set; } = new Dictionary<string, string>();
 
-    /// <summary>The kinds for which this Elasticsearch has no API, such as roles without security.</summary>
+    /// <summary>The kinds of definition that this cluster does not support. For example, it has no roles if security is off.</summary>
     public HashSet<Kind> Unsupported { get; } = [];
 
     /// <summary>
@@ -39,7 +39,7 @@ internal sealed partial class ClusterContent
 
     public bool IsBasic { get; set; } = true;
 
-    /// <summary>Returns why a definition is too large for the connection to the cluster, or null if it fits.</summary>
+    /// <summary>Returns an error message if a definition is too large to send through SSM RunCommand, or null if it fits.</summary>
     public Func<Definition, string?> TooLarge { get; set; } = _ => null;
 
     /// <summary>
@@ -103,8 +103,9 @@ internal sealed partial class ClusterContent
         return content;
     }
 
-    /// <param name="others">The definitions that stay.</param>
-    /// <returns>One index or definition that uses the definition, or null if none does.</returns>
+    /// <summary>Checks whether a definition is still in use. For example, an index may still use a lifecycle policy.</summary>
+    /// <param name="others">The definitions that the cluster will have after the deployment.</param>
+    /// <returns>The first use found, such as "index logs-1", or null if there is none.</returns>
     public string? UserOf(Definition definition, IReadOnlyCollection<Definition> others)
     {
         foreach (var (index, settings) in Indices)

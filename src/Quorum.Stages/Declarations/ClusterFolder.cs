@@ -14,7 +14,8 @@ internal static class ClusterFolder
     public const string Name = "cluster";
 
     /// <summary>
-    /// The maximum number of definitions. The limit exists because each definition adds an entry to the cluster settings.
+    /// The maximum number of definitions in <c>cluster/</c>. Quorum tracks each definition in a cluster setting of its own, so this limit
+    /// keeps the cluster settings small.
     /// </summary>
     public const int MaxDefinitions = 500;
 
@@ -99,7 +100,7 @@ internal static class ClusterFolder
         {
             using var file = File.OpenRead(Path.Combine(folder, path));
 
-            // Read beyond the size limit, so that an oversized file can also be reported as a legacy template if it is one.
+            // Read up to four times the allowed size. If a file is both too large and a legacy template, the user then sees both errors.
             var most = listed.Kind.MaxBytes;
             var bytes = ReadAtMost(file, 4 * most);
             if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);
@@ -125,7 +126,7 @@ internal static class ClusterFolder
     {
         var text = new TextFile(listed.Path, Encoding.UTF8.GetString(TextFile.WithoutMark(bytes)));
 
-        // Syntax errors are not reported, because the text may be cut off.
+        // Only part of this oversized file may have been read, which would look like a syntax error. Ignore syntax errors.
         var body = new SourceFile(text, findings: new()).Read();
         if (body is not null) PastedBody.RefuseLegacy(listed.Kind, body, new SourceFile(text, findings));
     }

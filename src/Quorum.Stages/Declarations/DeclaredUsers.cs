@@ -6,7 +6,10 @@ using Quorum.Secrets;
 
 namespace Quorum.Declarations;
 
-/// <summary>Applies <c>users.yml</c>. Each entry becomes the same <see cref="Account"/> that a login command would create.</summary>
+/// <summary>
+/// Creates, updates and disables the logins in <c>users.yml</c>. They work like logins created with commands such as <c>Reader</c> and
+/// <c>Application</c>.
+/// </summary>
 internal sealed class DeclaredUsers(SecretStore store, SecretNames names, ElasticsearchClient superuser)
 {
     public const string KeyField = "api_key", OwnPasswordField = "own_password";
@@ -26,7 +29,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             ["own_role"] = ownRole?.DeepClone(),
         };
 
-        // Omit the field if the login has no API key, so that the hashes recorded by earlier releases still match.
+        // Write api_key only for a login that has a key. Earlier releases hashed this JSON without api_key, so always writing it would make
+        // existing logins look changed.
         if (key is { IsWanted: true }) body[KeyField] = $"{key}";
         if (ownsPassword) body[OwnPasswordField] = true;
         return body;
@@ -42,8 +46,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Chooses the default for an application that does not set <c>rights</c> in <c>users.yml</c>. The default is <c>wide</c> if its role
-    /// already has those permissions from an earlier release, and <c>narrow</c> otherwise.
+    /// Fills in <c>rights</c> for an application that omits it in <c>users.yml</c>. An application that already has <c>wide</c> permissions
+    /// keeps them. Any other application gets <c>narrow</c>.
     /// </summary>
     public static Definition WithKeptPermissions(Definition definition, ClusterContent content)
     {
@@ -56,7 +60,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Merges each account's two Elasticsearch users into one definition, so that a password rotation does not count as a change.
+    /// Returns one definition per login. A password rotation switches a login between two Elasticsearch users, <c>NAME-a</c> and
+    /// <c>NAME-b</c>. The two are merged here, so that the switch is not reported as a change.
     /// </summary>
     public static IEnumerable<Definition> Join(IEnumerable<Definition> users, ClusterContent content)
     {
@@ -171,7 +176,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             await store.WriteSecretAsync(parameter, password, overwrite: true, cancellation);
         }
 
-        // Replace the entire role, because somebody may have added a kind of privilege that Account does not model.
+        // Overwrite the entire role. This also removes manually added privileges that the Account class cannot represent.
         var roleName = account.OwnRole?.Name ?? account.Roles.FirstOrDefault(role => new Id(Kind.Role, role).IsQuorums);
         if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject permissions)
             await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);

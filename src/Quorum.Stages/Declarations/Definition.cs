@@ -50,11 +50,11 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
         }
     }
 
-    /// <summary>
-    /// The definitions that must exist for this definition to work, with three exceptions.
-    /// References in an ingest pipeline are omitted, because they may be computed or optional.
-    /// Synonym sets, and the snapshot policy that a lifecycle policy waits for, are omitted because <c>FitCheck</c> checks them.
-    /// </summary>
+    /// <summary>The definitions that this definition requires, such as an index template's component templates.</summary>
+    /// <remarks>
+    /// The list is empty for an ingest pipeline, whose references may be computed or optional.
+    /// The list never contains synonym sets or snapshot policies, because <c>FitCheck</c> checks those separately.
+    /// </remarks>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []
         : Uses.Where(id => id.Kind != Kind.Synonyms && id.Name != Account?.OwnRole?.Name);

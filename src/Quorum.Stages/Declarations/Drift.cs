@@ -29,8 +29,8 @@ internal static class Drift
     }
 
     /// <summary>
-    /// Describes how the cluster differs from what the last Deploy left. It does not compare the files, because the
-    /// checkout may be ahead of the cluster.
+    /// Describes the manual changes made in the cluster since the last Deploy. The files in <c>cluster/</c> are ignored, because they may
+    /// contain edits that have not been deployed yet.
     /// </summary>
     public static IEnumerable<string> SinceDeploy(ClusterContent content, IReadOnlyList<Definition> declared)
     {

@@ -4,8 +4,8 @@ using Quorum.Declarations.Known;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Recognizes definitions that Elasticsearch and Kibana create for themselves but do not mark as built in. A file in <c>cluster/</c> may
-/// still declare such a definition. Kibana's empty placeholder definitions are included only until somebody edits them.
+/// Recognizes definitions that Elasticsearch or Kibana created without marking them as built in, such as <c>kibana-event-log-policy</c>.
+/// Quorum does not list them as manually created, but a file in <c>cluster/</c> may still declare them.
 /// </summary>
 internal static class ElasticManaged
 {

@@ -116,8 +116,8 @@ internal sealed record ExportCommand : Command
     }
 
     /// <summary>
-    /// Returns whether the name is usable as a file name. A name with a profile suffix is not, because the file would be read as that
-    /// profile's variant of another definition.
+    /// Returns whether a definition's name can be its file name. For example, <c>logs.staging</c> cannot, because Quorum would read that
+    /// file as the definition <c>logs</c> for the profile <c>staging</c>.
     /// </summary>
     private static bool CanBeFileName(string name, QuorumSettings settings)
     {

@@ -35,7 +35,8 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         ".prettierrc*", ".prettierignore", ".yamllint*", ".markdownlint*",
     ];
 
-    // A file with one of these extensions is skipped as a backup only if the original exists. Otherwise it may be a renamed original.
+    // The extensions of backup files. For example, logs.json.bak is ignored if logs.json exists. If logs.json is missing, the backup is an
+    // error, because it may be the real file under a wrong name.
     private static readonly string[] Copies = [".bak", ".orig", ".rej", ".old", ".save", ".tmp"];
 
     public IReadOnlyList<ListedFile> Files()
@@ -138,8 +139,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
     {
         if (file.Profile is not null || Path.GetExtension(file.Name) is not ['.', .. var suffix]) return;
 
-        // Many file suffixes resemble a profile name by chance. Treat a suffix as a misspelt profile only if the same file name also exists
-        // without the suffix.
+        // In logs.stagin.json, "stagin" may be a misspelt profile or just part of the name. Assume a typo only if logs.json also exists.
         var baseName = Path.GetFileNameWithoutExtension(file.Name);
         var hasPlainFile = all.Exists(other => other.Kind == file.Kind && other.Name == baseName);
         var meant = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);

@@ -37,11 +37,13 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 
     public bool IsOneFile => this == Setting || this == User;
 
-    /// <summary>
-    /// Whether applying this kind needs permissions that the deploy user must not have. A lifecycle policy runs with its author's
-    /// permissions, which must include deleting indices. Anyone who can write roles or users can gain any permission. Templates can add any
-    /// alias to the team's indices, pipelines and scripts can change documents, and synonyms change search results.
-    /// </summary>
+    /// <summary>Whether Quorum applies this kind of definition as the superuser, instead of as its restricted deploy user.</summary>
+    /// <remarks>
+    /// The required permissions are too powerful for the deploy user:
+    /// A lifecycle policy runs with its author's permissions, so the author must be allowed to delete indices.
+    /// Anyone who can write roles or users can gain any permission.
+    /// Templates can add any alias, pipelines and scripts can change documents, and synonyms change search results.
+    /// </remarks>
     public bool NeedsSuperuser => this != Setting && this != Slm;
 
     public bool IsPlain(string path) => Path.GetExtension(path).Equals(PlainExtension, StringComparison.OrdinalIgnoreCase);

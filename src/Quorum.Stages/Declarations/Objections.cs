@@ -34,8 +34,8 @@ internal sealed class Objections
     public List<string> Warnings { get; } = [];
 
     /// <summary>
-    /// The list for problems that depend on the cluster's state. Such a problem is an error if the cluster was queried, and only a warning
-    /// if it was not.
+    /// Collects problems that only the live cluster can confirm, such as a missing snapshot repository. They are errors if Quorum could
+    /// query the cluster, and warnings otherwise.
     /// </summary>
     private List<string> ClusterProblems => _content.IsKnown ? Refusals : Warnings;
 
@@ -134,8 +134,8 @@ internal sealed class Objections
         if (other.Id.Kind != Kind.Template || other.Id == template.Id) return false;
         if (other.Priority != template.Priority) return false;
 
-        // An earlier release stored a file such as logs.staging.json as the template logs.staging. A clash with that
-        // old copy is not refused here, because ChangeSet skips the file and asks a person to delete the copy.
+        // An earlier Quorum release wrongly stored logs.staging.json as the template "logs.staging" instead of "logs". Ignore a conflict
+        // between these two templates here. ChangeSet handles it by asking the user to delete "logs.staging".
         if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
 
         return Patterns(other).Any(theirs => Patterns(template).Any(ours => Vocabulary.Overlap(ours, theirs)));
@@ -190,8 +190,8 @@ internal sealed class Objections
     }
 
     /// <summary>
-    /// Returns whether the entry uses field or document level security. Granting all fields, as roles created in Kibana do, needs no
-    /// licence and does not count.
+    /// Returns whether an <c>indices</c> entry of a role uses field or document level security, which needs a paid licence. A grant of all
+    /// fields (<c>*</c>), as Kibana writes it, is not field level security.
     /// </summary>
     private static bool LimitsFieldsOrDocuments(JsonNode? entry)
     {

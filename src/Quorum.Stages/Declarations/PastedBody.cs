@@ -77,7 +77,9 @@ internal static class PastedBody
         return isKeyedByName ? [.. root.Select(pair => pair.Value)] : [root];
     }
 
-    /// <summary>Returns whether the property is a complete definition keyed by its name, rather than a field of a definition.</summary>
+    /// <summary>
+    /// Returns whether a JSON property holds an entire definition, as in the GET response <c>{"my-pipeline": {"processors": []}}</c>.
+    /// </summary>
     private static bool IsEntry(Kind kind, string name, JsonNode? value)
     {
         if (value is not JsonObject map) return false;

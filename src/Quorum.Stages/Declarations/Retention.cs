@@ -82,8 +82,8 @@ internal static class Retention
         policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));
 
     /// <summary>
-    /// Returns whether the new value retains less data. Any switch to another lifecycle policy counts, because a policy's name does not
-    /// reveal its retention.
+    /// Returns whether the new value may cause data to be deleted sooner. Always true for a switch to a different lifecycle policy, because
+    /// this method sees only the policies' names.
     /// </summary>
     private static bool KeepsLess(string path, string? old, string? next) => path == PolicyName
         ? next is { Length: > 0 } && next != old

@@ -36,8 +36,8 @@ internal sealed class SettingReview(SourceFile file, Version version)
     private readonly ChangeableSettings _changeable = ChangeableSettings.For(version);
 
     /// <summary>
-    /// Whether Quorum has settings lists for this exact minor version. A patch release may add settings, but does not change existing
-    /// settings.
+    /// Whether Quorum's lists of valid settings come from the minor version being deployed, such as 8.19. The patch number is ignored,
+    /// because patch releases do not change existing settings.
     /// </summary>
     private bool HasOwnLists => _changeable.List.DistanceTo(version) == 0;
 

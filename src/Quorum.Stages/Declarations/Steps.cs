@@ -6,7 +6,8 @@ namespace Quorum.Declarations;
 internal static class Steps
 {
     /// <summary>
-    /// Gives each change its own step. Settings share one step, because Elasticsearch checks them against each other.
+    /// Groups the changes into requests. All cluster settings go into one request, because Elasticsearch validates them together. Every
+    /// other change gets its own request.
     /// </summary>
     public static List<Change[]> Of(IEnumerable<Change> changes) => changes
         .Where(change => change.Verb != Verb.Release)
@@ -15,10 +16,15 @@ internal static class Steps
         .ToList();
 
     /// <summary>
-    /// Returns steps for changing a template and its components together. Elasticsearch validates each against the stored version of the
-    /// other, so both orders can fail. These steps first inline the new components into the template, then update the components, and then
-    /// restore the references. New indices get a complete template throughout.
+    /// Returns steps that change an index template and its component templates together. Updating them one after the other can fail,
+    /// because Elasticsearch rejects an incompatible mix of old and new versions.
     /// </summary>
+    /// <remarks>
+    /// 1. Store the index template with the new components' content copied in, instead of references to them.
+    /// 2. Update the component templates.
+    /// 3. Store the index template with its references again.
+    /// An index that is created between these steps still gets a complete template.
+    /// </remarks>
     /// <returns>Null if no declared template uses a component that changes.</returns>
     public static List<Change[]>? Bridged(List<Change[]> steps, ChangeSet set)
     {

@@ -45,7 +45,7 @@ internal static partial class YamlScalar
         _ => false,
     };
 
-    /// <returns>Null for text, and for a number that is out of range.</returns>
+    /// <returns>The JSON for a YAML null, boolean or number. Null if the value is a string, or a number that is out of range.</returns>
     private static string? Json(string text) => text switch
     {
         "" or "~" or "null" or "Null" or "NULL" => "null",
@@ -68,7 +68,8 @@ internal static partial class YamlScalar
         return isFinite ? JsonSerializer.Serialize(real) : null;
     }
 
-    // This pattern allows no exponent, because an integer setting accepts 1000 but not 1e3.
+    // Matches numbers that can be copied to JSON unchanged. 1e3 does not match: it must be converted to 1000, because Elasticsearch's
+    // integer settings reject exponents.
     [GeneratedRegex(@"\A-?(0|[1-9][0-9]*)(\.[0-9]+)?\z")]
     private static partial Regex JsonNumber();
 

@@ -11,16 +11,16 @@ using Quorum.Stack.Company;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Restores the SSM parameter <c>bootstrapped</c> from the nodes if it was deleted. Without the parameter, an existing cluster would be
-/// treated as new, and a node on an empty volume might form a second cluster.
+/// Recreates the SSM parameter <c>bootstrapped</c> if it was deleted, using the cluster UUID that the nodes report. The parameter records
+/// that the cluster has formed. Without it, a node on an empty volume might form a second cluster.
 /// </summary>
 internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageProgress> progress)
 {
     private string Name => TaskSecrets.BootstrappedParameter(context.Settings.ParameterPath);
 
     /// <summary>
-    /// Tries to restore the parameter, at the start of every command that makes changes. Failures are ignored, because commands that need
-    /// the parameter check for it themselves.
+    /// Tries to recreate the SSM parameter <c>bootstrapped</c> if it is missing. Every command that makes changes calls this first.
+    /// Failures are ignored, because commands that need the parameter check for it themselves.
     /// </summary>
     public async Task TryReadBackAsync(CancellationToken cancellation)
     {
@@ -28,7 +28,8 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
         {
             if (await context.Aws.Ssm.FindAsync(Name, cancellation) is not null) return;
 
-            // The parameter must exist whenever an ECS service does: it is created before the first service and deleted after the last.
+            // The SSM parameter "bootstrapped" is created before the first ECS service and deleted after the last. If a service exists, the
+            // parameter has therefore been lost, and must be recreated.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
@@ -88,8 +89,8 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     }
 
     /// <summary>
-    /// Returns several logins to try, because a password may also be missing from SSM. For a cluster without security, the only entry is
-    /// null.
+    /// Returns the logins to try on the nodes: the superuser, and then the rescue user. Either is omitted if its password is missing from
+    /// SSM. If security is off, returns one null entry, which means "connect without a login".
     /// </summary>
     private static async Task<List<ClusterLogin?>> LoginsAsync(
         ProvisionedCluster cluster, CancellationToken cancellation)

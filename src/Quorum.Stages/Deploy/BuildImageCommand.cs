@@ -16,7 +16,8 @@ namespace Quorum.Deploy;
 /// Builds the image, unless the registry already has its tag, which is a hash of the build inputs. The image stays on this machine until
 /// PushToEcr runs.
 /// </summary>
-/// <param name="Confirm">The cluster's name, as confirmation that an out-of-date checkout may remove what was deployed.</param>
+/// <param name="Confirm">The value of <c>--confirm</c>. Passing the cluster's name allows the run to remove deployed changes that this
+/// checkout lacks.</param>
 internal sealed record BuildImageCommand(string? Confirm = null) : Command
 {
     /// <summary>
@@ -33,7 +34,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     public override Effect Effect => Effect.ChangesThisMachine;
 
-    /// <summary>Whether later stages of this run change the cluster. If so, this stage already checks for unconfirmed removals.</summary>
+    /// <summary>
+    /// Whether later stages of this run change the cluster, as in Deploy. If so, BuildImage first checks that the run would not
+    /// accidentally remove deployed changes that this checkout lacks.
+    /// </summary>
     public bool LeadsToTheCluster { get; init; }
 
     /// <summary>Whether the run skips <c>ProvisionInfra</c>, and therefore removes no resources from the stack.</summary>
@@ -76,7 +80,9 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
     };
 
-    /// <summary>Prints what the deployment changes, and refuses a deployment that would reapply everything that was rolled back.</summary>
+    /// <summary>
+    /// Prints what the deployment will change. Throws if the checkout still has all the changes that a rollback reverted.
+    /// </summary>
     private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
     {
         var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
@@ -132,7 +138,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     /// <summary>Packs the build context as an image without running the Dockerfile, because simulated nodes need only the files.</summary>
     private StageRun<BuiltImage> Pack(QuorumSettings settings, BuiltImage image, string why, (string, string)[] facts)
     {
-        // In a real build the Dockerfile sets the version's label.
+        // The Dockerfile normally sets the version label, but it is not run for simulated nodes. Set the label here instead.
         var labels = Labels(settings, image);
         labels[$"{OciLabel}version"] = settings.ElasticsearchVersion;
 

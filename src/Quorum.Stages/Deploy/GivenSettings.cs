@@ -94,7 +94,8 @@ public static class GivenSettings
     {
         if (name != InfraOptions.Parameter) return input.Text(name);
 
-        // Merge the sources, so that setting one option on the command line does not discard the profile's other options.
+        // This parameter holds several key=value options. Merge them from all sources, so that setting one option on the command line keeps
+        // the other options from the profile.
         var generalFirst = input.Of(name).Reverse().Select(value => value.Text);
         var allowed = input.Text("Allow");
         var allowPair = string.IsNullOrEmpty(allowed) ? null : $"allow={allowed}";

@@ -98,7 +98,8 @@ internal sealed class ClusterDeclarations(StageContext context)
         }
         catch (ElasticsearchException)
         {
-            // The roll may repair the cluster, and this check runs again after the roll.
+            // Do not block the roll on an Elasticsearch error, because the roll may repair the cluster. The files in cluster/ are checked
+            // again after the roll.
         }
     }
 

@@ -174,8 +174,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary && !usesKeys)
         {
-            // The check needs the superuser, who cannot log in while the bastion is down. This team has no API keys from Quorum, so warn
-            // instead of failing.
+            // The API keys cannot be checked right now, for example because the bastion is down. Quorum has issued no API keys for this
+            // cluster, so a warning is enough.
             return outcome.Warn($"the API keys were not checked: {unreachable.Message}");
         }
 
@@ -183,8 +183,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     }
 
     /// <summary>
-    /// Records in the cluster settings which definitions are kept although their file in <c>cluster/</c> was deleted. Quorum then stops
-    /// reporting manual changes to these definitions, because no deployment would revert the changes.
+    /// Marks definitions that stay in the cluster although their file was deleted, such as a policy that is still in use. Quorum does not
+    /// report manual changes to a marked definition, because there is no file to restore it from.
     /// </summary>
     private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {

@@ -1,6 +1,6 @@
 namespace Quorum.Declarations.Deploying;
 
-/// <summary>Records <c>cluster/</c> for a plan, and compares the folder with the record of an earlier plan.</summary>
+/// <summary>Finds what has changed in <c>cluster/</c> since an earlier plan, using the hashes and values saved with that plan.</summary>
 internal static class DeclarationsHistory
 {
     public static Dictionary<string, string> HashesOf(IReadOnlyList<Definition> declared) =>

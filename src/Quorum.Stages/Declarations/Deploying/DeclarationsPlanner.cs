@@ -78,8 +78,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     }
 
     /// <summary>
-    /// Computes the changes. If a file is invalid, the error also lists conflicts with the planned nodes, so that all problems are reported
-    /// at once.
+    /// Returns the changes that applying <c>cluster/</c> would make. If a file is invalid, the remaining checks still run, so that one
+    /// exception lists all errors.
     /// </summary>
     private ChangeSet ChangesThatFit(ClusterContent content)
     {

@@ -24,7 +24,7 @@ internal static class DeclarationsSimulation
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // A person with read-only access gets a plan without this check.
+            // Skip the simulation instead of failing, so that a person with read-only access still gets a plan.
             return (refusals, error.Message.ReplaceLineEndings(" "));
         }
 

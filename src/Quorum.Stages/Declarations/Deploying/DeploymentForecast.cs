@@ -38,8 +38,8 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         var series = $"{planned.Major}.{planned.Minor}.";
         var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
 
-        // Quorum knows all of an image's settings (AreAll) only for Elastic's base image without custom build steps. Any other image may
-        // contain plugins.
+        // Assume that the image may contain plugins, unless it is Elastic's base image without custom build steps. AreAll is true only for
+        // such an unmodified image.
         var source = PlannedImage.ReadSource(context.Settings);
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
         var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);
@@ -52,7 +52,7 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         if (ChangesVersion) return true;
         if (Mentions(refusal, MalformedPhrases)) return false;
 
-        // Search only the reason, so that words in the file name or the definition's name do not match.
+        // The message has the form "FILE: Elasticsearch refuses NAME: REASON". Look for keywords only in REASON.
         var reason = refusal.Split(": ", 3)[^1];
         var needsImage = MayBringPlugins || Mentions(reason, OfFiles) || Mentions(reason, OfScripting);
         return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, OfScripting));

@@ -46,7 +46,8 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
             }
             catch (ElasticsearchException)
             {
-                // Nodes that have just started may have no master, and they refuse logins until they have the security index.
+                // Try again later. Just after a restart, the cluster may have no master, and logins fail until the security index is
+                // available.
                 return false;
             }
         }
@@ -59,8 +60,8 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
 
     /// <summary>
-    /// Returns whether the synonyms index is available and no copy of the indices is initializing. An initializing copy may have missed the
-    /// synonyms, whereas an unassigned copy will load them when it starts.
+    /// Returns whether synonyms can be reloaded now. The synonyms index must be available, and the given indices must have no initializing
+    /// shards. Unassigned shards do not matter, because they load the synonyms when they start.
     /// </summary>
     private static async Task<bool> IsReadyAsync(ElasticsearchClient client, List<string> indices, CancellationToken cancellation)
     {

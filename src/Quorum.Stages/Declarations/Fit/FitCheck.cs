@@ -103,7 +103,7 @@ internal sealed class FitCheck
         var lifecycle = new Lifecycle(policy);
         yield return lifecycle.WithoutReplicas();
 
-        // Skip templates whose new indices already cannot be allocated, because those are reported separately.
+        // Skip a template if its shards cannot be allocated even before the first lifecycle phase. OfPlacement reports that problem.
         var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
             .DefaultIfEmpty(NewIndex.Of(policy, _all))
             .Where(index => _placement.Against(index) is null);
@@ -148,9 +148,9 @@ internal sealed class FitCheck
     }
 
     /// <summary>
-    /// Returns whether to check a component template that no known index template uses. A built-in data stream template may still use the
-    /// component, and data streams start in the hot tier. The check is therefore skipped if the component sets no tier and its shards fit
-    /// the hot tier.
+    /// Returns whether to check shard allocation for a component template that appears unused. Such a component may be meant for a built-in
+    /// data stream, which starts in the hot tier. A component that sets no tier therefore needs no further check if its shards fit the hot
+    /// tier.
     /// </summary>
     private bool FitsNoDataStream(NewIndex index)
     {
@@ -165,7 +165,8 @@ internal sealed class FitCheck
         var misfit = _placement.Against(index);
         if (misfit is null) return null;
 
-        // If the setting comes from a component template without a file, report it in the index template's file, which can override it.
+        // The faulty setting may come from a component template that has no file in cluster/. In that case, point the user to the index
+        // template's file, where the setting can be overridden.
         if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
 
         var harm = misfit.IsRefused ? "would be red" : "would stay yellow and halt every roll";

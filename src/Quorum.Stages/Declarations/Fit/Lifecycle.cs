@@ -46,7 +46,8 @@ internal sealed class Lifecycle(Definition policy)
     }
 
     /// <summary>
-    /// Warns if a phase sets the replicas to 0. A searchable snapshot needs no replica, because the repository is its second copy.
+    /// Warns if a lifecycle phase sets the replicas to 0. Phases in which the index is a searchable snapshot are exempt, because the
+    /// snapshot repository then has a copy of the data.
     /// </summary>
     public Misfit? WithoutReplicas()
     {

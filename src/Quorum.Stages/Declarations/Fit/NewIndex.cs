@@ -47,8 +47,7 @@ internal sealed class NewIndex
     public GivenSetting? this[string name] =>
         _settings.GetValueOrDefault(name) is { Value.Length: > 0 } setting ? setting : null;
 
-    /// <param name="template">An index template or a component template. To check a lifecycle policy that no template uses, pass the
-    /// policy.</param>
+    /// <param name="template">An index template or a component template. Any other definition gives an index with default settings.</param>
     public static NewIndex Of(Definition template, IReadOnlyDictionary<Id, Definition> all)
     {
         var components = JsonTree.Texts(template.Body["composed_of"])

@@ -17,7 +17,8 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     private const string RequiredTier = Allocation + "require._tier";
 
     /// <summary>
-    /// Returns why some shard copies could not be allocated. This is an error for a primary, and a warning for a replica.
+    /// Checks whether the planned nodes can hold all shards of the index. Returns an error if a primary would stay unassigned, or a warning
+    /// if only a replica would.
     /// </summary>
     /// <returns>Null when the index can be green.</returns>
     public Misfit? Against(NewIndex index)
@@ -71,7 +72,8 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
 
     private Misfit? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
     {
-        // Zone awareness limits the copies per zone. It divides them by all zones with data nodes, even zones that a filter excludes.
+        // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
+        // has data nodes, even if the index's allocation filter excludes that zone.
         var perZone = (int)Math.Ceiling((double)index.Copies / cluster.Zones);
         var room = slots.CountBy(slot => slot.Zone).Sum(zone => Math.Min(zone.Value, perZone));
         if (room >= index.Copies) return null;

@@ -4,7 +4,8 @@ using System.Text.Json.Nodes;
 namespace Quorum.Declarations.Known;
 
 /// <summary>
-/// Describes the built-in definitions of a new cluster: the names that files may refer to, and the details that files can conflict with.
+/// The templates, policies, pipelines and roles that come with Elasticsearch. Only the details needed to check <c>cluster/</c> are
+/// included, such as names, index patterns and priorities.
 /// </summary>
 internal static class BuiltIns
 {
@@ -37,7 +38,7 @@ internal static class BuiltIns
     /// <returns>The bodies of the built-in definitions, keyed by name.</returns>
     public static Dictionary<string, JsonNode> Of(string api, Version version)
     {
-        // Elasticsearch 8.11 added the names with @, and kept the earlier names.
+        // Elasticsearch 8.11 added names such as logs@settings. The older names, such as logs-settings, still exist.
         var hasNewNames = version >= new Version(8, 11);
 
         object policy = new { policy = new { phases = new { }, _meta = Managed } };

@@ -26,12 +26,12 @@ internal sealed class ChangeableSettings
 
     public static bool InAnyVersion(string name) => Array.Exists(Lists, list => list.Find(name) is not null);
 
-    /// <summary>Whether the list was generated from jars that include the security module, and so has all security settings.</summary>
+    /// <summary>Whether this list of dynamic settings includes the <c>xpack.security.*</c> settings.</summary>
     public bool CoversSecurity => Array.Exists(_forms, form => IsOfSecurity(form.Name));
 
     public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
 
-    /// <returns>Null if the list lacks the setting.</returns>
+    /// <returns>The values that the setting accepts, or null if it is not a known dynamic setting.</returns>
     public SettingForm? Find(string name)
     {
         // logger.level matches logger.*, but it is the node's default log level, which is not dynamic.

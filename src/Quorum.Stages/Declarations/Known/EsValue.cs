@@ -53,7 +53,8 @@ internal static partial class EsValue
     }
 
     /// <summary>
-    /// Parses a percentage, or a ratio such as <c>0.85</c>, into percent. Returns null for a bare 0, which counts as a byte size.
+    /// Parses a percentage or a ratio: both <c>85%</c> and <c>0.85</c> give 85. Returns null for <c>0</c>, which Elasticsearch reads as
+    /// zero bytes.
     /// </summary>
     public static double? Share(string text)
     {

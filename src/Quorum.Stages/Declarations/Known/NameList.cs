@@ -1,6 +1,9 @@
 namespace Quorum.Declarations.Known;
 
-/// <summary>A list of names that workshop/known-settings generated from the jars of one Elasticsearch version.</summary>
+/// <summary>
+/// The setting names or privilege names of one Elasticsearch version. The tool in <c>workshop/known-settings</c> extracts them from
+/// Elasticsearch's jars.
+/// </summary>
 /// <param name="Version">The version of the jars, with its patch number.</param>
 internal sealed record NameList(Version Version, string[] Lines)
 {

@@ -8,7 +8,8 @@ internal static class SynonymRules
     private const int MostShown = 20;
 
     /// <summary>
-    /// Returns whether Elasticsearch accepts the rule. It ignores an empty term, but rejects a term that is only whitespace.
+    /// Returns whether Elasticsearch accepts the synonym rule. For example, it accepts <c>a,,b</c>, but rejects <c>a, ,b</c>, whose second
+    /// term is a space.
     /// </summary>
     public static bool IsValid(string rule)
     {

@@ -4,9 +4,10 @@ using Quorum.Input.Settings;
 namespace Quorum.Declarations.Known;
 
 /// <summary>
-/// A set of names that Elasticsearch accepts, such as field types. Plugins and later versions add names, so an unknown name is treated as
-/// wrong only if it looks like a typo of a known name. This folder is also compiled into the embedded AWS, for its simulated nodes.
+/// A set of names that Elasticsearch accepts, such as field types. An unknown name may come from a plugin or a later version, so it is an
+/// error only if it looks like a typo of a known name.
 /// </summary>
+/// <remarks>The simulated nodes of the embedded AWS share the source files in this folder.</remarks>
 internal sealed class Vocabulary(params string[] lists)
 {
     private const int MaxTypingMistakes = 2;

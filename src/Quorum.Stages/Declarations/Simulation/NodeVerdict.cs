@@ -13,7 +13,8 @@ internal static class NodeVerdict
         || IsParserCrash(error);
 
     /// <summary>
-    /// Returns whether an Elasticsearch parser crashed. Some respond with 500 to a value of the wrong type, and retrying does not help.
+    /// Returns whether Elasticsearch crashed while parsing the request. A value of the wrong type can cause this. The status is 500, but
+    /// retrying does not help.
     /// </summary>
     public static bool IsParserCrash(ElasticsearchException error) =>
         error.Type is "class_cast_exception" or "null_pointer_exception";

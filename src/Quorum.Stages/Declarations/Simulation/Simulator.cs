@@ -9,7 +9,8 @@ namespace Quorum.Declarations.Simulation;
 internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, ClusterContent content)
 {
     /// <summary>
-    /// Limits how many undeclared templates are simulated. Dozens of built-in templates can share a component, and each takes one request.
+    /// The maximum number of index templates to simulate besides those in <c>cluster/</c>. A changed component template can affect dozens
+    /// of built-in templates, and each simulation takes one request.
     /// </summary>
     private const int MaxUndeclaredTemplates = 20;
 
@@ -99,7 +100,8 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     }
 
     /// <summary>
-    /// Wraps a component in an index template for simulation, omitting the parts that are valid only in a complete template.
+    /// Builds a minimal index template from a component template, so that the simulate API can validate it. Alias filters and data stream
+    /// settings are left out, because they depend on the rest of the real index template.
     /// </summary>
     private static JsonObject ForComponent(Definition component)
     {
@@ -118,7 +120,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         body["priority"] = int.MaxValue - 1L;
         if (body["template"]?["settings"] is not JsonObject settings) return body;
 
-        // The simulation uses a single shard, and would therefore reject any routing_partition_size.
+        // Remove routing_partition_size. It must be lower than the number of shards, and the simulate API always uses one shard.
         var flat = Composition.Flat(settings);
         if (flat.Remove("index.routing_partition_size")) body["template"]!["settings"] = flat;
         return body;

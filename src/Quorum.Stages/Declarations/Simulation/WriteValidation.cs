@@ -50,7 +50,8 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
         }
     }
 
-    /// <returns>The request body to test, or null if the definition contains nothing of this kind.</returns>
+    /// <returns>The body of the role or lifecycle policy to validate, or null if the definition is of a different kind. For a user, returns
+    /// the body of the user's own role.</returns>
     private static JsonObject? BodyFor(Kind kind, Definition definition)
     {
         if (kind == Kind.Role && definition.Account?.OwnRole is { } ownRole) return ownRole.ToJson();

@@ -15,9 +15,9 @@ internal static class AllGuards
     [
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
 
-        // The "history" check must run before the "version" check. A refused CI job still renews expiring certificates, but only if
-        // "history" refused it. Both checks refuse a checkout that lacks a hotfix which upgraded Elasticsearch, and only the first refusal
-        // counts.
+        // Keep "history" before "version". If an Elasticsearch upgrade was deployed as a hotfix, an outdated checkout fails both checks,
+        // and the run stops at the first. A CI job that stops at "history" still renews expiring certificates. A job that stops at
+        // "version" does not.
         Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
         {
             Consent = "--confirm",
@@ -89,7 +89,8 @@ internal static class AllGuards
     /// <summary>Runs the guards of a stage or of its dry run, and stops at the first refusal.</summary>
     public static async Task RequireAsync(GuardedRun run, Before stage)
     {
-        // A dry run does not start the embedded AWS. If it is down, skip the guards; each stage reports that it is down.
+        // Skip the safety checks if the embedded AWS is not running, because a dry run does not start it. Each stage already tells the user
+        // that the embedded AWS is down.
         if (run.IsPreview && await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return;
 
         foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || !guard.IsPartOfTheWork)))

@@ -29,8 +29,8 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     public Func<PlannedChange, Problem?>? Since { get; init; }
 
     /// <summary>
-    /// True if the stage's own work includes this check. The separate check then runs only in a plan or dry run, where that work is not
-    /// done.
+    /// True if this guard runs only in a plan or dry run. A real deployment does not need the guard, because the stage performs the same
+    /// check itself.
     /// </summary>
     public bool IsPartOfTheWork { get; init; }
 

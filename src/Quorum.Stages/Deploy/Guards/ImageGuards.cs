@@ -23,7 +23,7 @@ internal static class ImageGuards
         }
         catch (AmazonServiceException denied) when (denied.ErrorCode == "AccessDeniedException" && run.Stage is not null)
         {
-            // Plan does not get here. It only warns that an administrator must grant access to the repository.
+            // Denied access to Kibana's ECR repository stops a deployment or dry run. Plan only warns about it.
             throw new StageException(
                 $"This IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
                 $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",

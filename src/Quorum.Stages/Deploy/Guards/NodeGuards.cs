@@ -17,7 +17,9 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Refuses a roll that would stop nodes and then fail.</summary>
 internal static class NodeGuards
 {
-    /// <summary>Reads the resources that the slots' tasks need in order to start, using the task execution role's permissions.</summary>
+    /// <summary>
+    /// Tests whether the ECS task execution role can access what the nodes need to start, such as the image and the secrets.
+    /// </summary>
     public static async Task<TaskConditions?> ReadConditionsAsync(GuardedRun run)
     {
         if (await run.ClusterAsync() is not { } cluster) return null;
@@ -48,7 +50,8 @@ internal static class NodeGuards
         await run.ClusterAsync() is { } cluster ? await cluster.Status.WhyNoMasterAsync(run.Use, run.Cancellation) : null;
 
     /// <summary>
-    /// Refuses if slots have another cluster's data or the quorum is lost. A roll would restart slots that can never rejoin.
+    /// Refuses the roll if a slot's volume has another cluster's data, or if the master quorum is lost. In both cases, restarted nodes
+    /// could never rejoin the cluster.
     /// </summary>
     public static Problem? OwnData(DiagnosedProblem problem) =>
         problem.Name is "other-cluster" or "earlier-cluster" or "quorum-lost" ? Untouched(problem) : null;
@@ -57,7 +60,7 @@ internal static class NodeGuards
         await RespondingClusterAsync(run) is { } cluster ? await cluster.Status.WhyRedAsync(run.Use, run.Cancellation) : null;
 
     /// <summary>
-    /// Refuses if the security index is lost. No user could be checked or created, and the cluster would never turn green.
+    /// Refuses the roll if the security index is lost. Without that index, Quorum cannot check or create users, and the cluster stays red.
     /// </summary>
     public static Problem? SecurityIndex(DiagnosedProblem problem) => problem.Name == Diagnosis.SecurityIsLost ? Untouched(problem) : null;
 
@@ -82,7 +85,8 @@ internal static class NodeGuards
     {
         var roll = await run.RollAsync();
 
-        // Do not report that the roll would halt while another run holds the lock, because that run's changes may be the cause.
+        // If another run holds the cluster's lock, do not predict that this roll would halt. The cluster may be unhealthy only because the
+        // other run is still changing it.
         var mayPass = roll.Halt is not null && await new OtherRun(run.Context).HolderAsync(run.Cancellation) is not null;
         return mayPass ? roll with { Halt = null } : roll;
     }
