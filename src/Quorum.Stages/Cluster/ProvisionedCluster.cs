@@ -21,7 +21,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     public bool ThroughSsm => Connections.ThroughSsm;
 
-    /// <summary>A target state for a roll that lists the current slots and requests no change.</summary>
+    /// <summary>A desired state in which every slot stays as it is. Use it to read the cluster's state without planning a change.</summary>
     public Goal PresentGoal => Site.Present;
 
     internal StageContext Context => context;
@@ -85,7 +85,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
         return Connections.Client(login, [endpoint], ClusterConnections.Route.Balancer);
     }
 
-    /// <summary>Reads the state of the cluster on which a roll bases its decisions. It changes nothing.</summary>
+    /// <summary>Reads the state of ECS and Elasticsearch that a roll needs to choose its next step. It changes nothing.</summary>
     public Task<Observation> ObserveAsync(CancellationToken cancellation) =>
         ObserveAsync(PresentGoal, ClusterUse.Deploy, cancellation);
 

@@ -34,8 +34,8 @@ public sealed partial class StageContext
         this.FindClusterAsync(cancellation);
 
     /// <summary>
-    /// Verifies that this checkout's embedded AWS responds. The port may be in use by another checkout, whose cluster must not be changed.
-    /// Also updates <see cref="Settings"/> with values from the running embedded AWS, such as its base image, as <c>LocalUp</c> does.
+    /// Verifies that the embedded AWS is running and belongs to this checkout. Another checkout may be using the same port, and its cluster
+    /// must not be changed. Also copies the embedded AWS's options, such as its base image, to <see cref="Settings"/>.
     /// </summary>
     /// <exception cref="StageException">The profile is local, and its embedded AWS is not running.</exception>
     /// <returns>True if an outdated embedded AWS was running and has just been replaced by the current version.</returns>

@@ -6,9 +6,9 @@ using Quorum.Foundation;
 namespace Quorum.Declarations;
 
 /// <summary>
-/// Applies the changes from <c>cluster/</c> in this order: definitions, users, removals. Before creating a definition, it records that
-/// Quorum manages the definition. Otherwise, if the run were killed, the next run would assume that somebody created the definition by
-/// hand.
+/// Applies the <c>cluster/</c> folder to Elasticsearch: first definitions such as templates and policies, then users, then removals. Each
+/// new definition is marked as managed by Quorum before it is created. If the run is killed, the next run therefore does not mistake the
+/// definition for one that was created by hand.
 /// </summary>
 internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient superuser, DeclaredUsers users)
 {
@@ -17,7 +17,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// <summary>The removals that Elasticsearch refused. These definitions stay marked as managed, so the next run tries again.</summary>
     public List<Change> NotRemoved { get; } = [];
 
-    /// <returns>Distinct warnings about refused removals, and about definitions that simulated nodes store but do not use.</returns>
+    /// <returns>The warnings, without duplicates. For example, Elasticsearch refused to remove a template, or the nodes are simulated and
+    /// will ignore a policy.</returns>
     /// <exception cref="StageException">The cluster refused a change. The run's earlier changes were undone.</exception>
     public async Task<IEnumerable<string>> ApplyAsync(ChangeSet set, CancellationToken cancellation)
     {
@@ -36,12 +37,12 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <summary>
-    /// Returns the record (receipt) that marks a definition as being changed. It keeps the hash of the last applied file, which shows that
-    /// an earlier run applied the definition completely.
+    /// Returns a marker that says that Quorum is about to change a definition, such as a template. If an earlier run applied the definition
+    /// completely, the marker keeps the file hash from that run as evidence.
     /// </summary>
     private static Receipt PendingReceipt(Change change)
     {
-        // An account always counts as created by Quorum, whether it came from a file or from a command.
+        // A user always counts as created by Quorum, whether users.yml declared it or a command such as Reader added it.
         var isAccount = change.Id.Kind == Kind.User;
         var isCreated = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
         return new(change.Id, isCreated, change.Receipt?.Declared ?? Receipt.Pending);
@@ -105,8 +106,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         change.Id.Kind == Kind.User ? DeclaredUsers.Reversed(change) : change with { Wanted = change.Stored };
 
     /// <summary>
-    /// Removes definitions that are no longer declared. All files are already applied, so a refused removal is only a warning, unless it is
-    /// the removal of a user.
+    /// Removes the definitions that are no longer in <c>cluster/</c>. If Elasticsearch refuses to remove a user, the run fails. Any other
+    /// refusal is only a warning, because everything that the folder declares has already been applied.
     /// </summary>
     private async Task RemoveAsync(IEnumerable<Change[]> steps, CancellationToken cancellation)
     {
@@ -139,8 +140,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         }
         catch (StageException refused) when (refused.InnerException is null)
         {
-            // Only refusals are caught here. If AWS is unreachable, the exception has an inner exception and stops the run, and the next
-            // run resumes at this step.
+            // An exception without an inner exception means that the change was refused. Other failures, such as an AWS outage, are not
+            // caught: they stop the run, and the next run resumes at this step.
             return $"{refused.Message} → {refused.WayOut}";
         }
     }
@@ -178,7 +179,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         return new() { ["persistent"] = new JsonObject(settings) };
     }
 
-    /// <param name="receiptOf">Returns the record (receipt) that marks a definition as managed by Quorum, or null to delete it.</param>
+    /// <summary>Updates the markers, stored as cluster settings, that show which definitions Quorum manages.</summary>
+    /// <param name="receiptOf">Returns the new marker for a changed definition, or null to delete the marker.</param>
     private Task WriteReceiptsAsync(
         List<Change> changes, Func<Change, Receipt?> receiptOf, CancellationToken cancellation)
     {

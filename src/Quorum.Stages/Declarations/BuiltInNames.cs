@@ -10,7 +10,8 @@ internal static class BuiltInNames
     public static bool Has(Id id, Version version) => BuiltIns.Of(id.Kind.Api, version).ContainsKey(id.Name);
 
     /// <summary>
-    /// Returns advice for a name conflict. Renaming is not always enough, because built-in templates would not use the renamed definition.
+    /// Returns advice for a file in <c>cluster/</c> that has the name of a built-in definition. For names such as <c>logs</c>, the advice
+    /// points to <c>logs@custom</c>, because Elasticsearch's built-in templates would ignore a definition that was merely renamed.
     /// </summary>
     public static Remedy RemedyFor(Id id)
     {

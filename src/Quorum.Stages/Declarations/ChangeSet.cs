@@ -55,11 +55,11 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
-    /// Returns the changes that must wait until after the roll: those that the running nodes refuse, and all that depend on them. Removals
-    /// also wait, because a definition that is not updated yet may still use what would be removed. Disabling a login never waits.
+    /// Returns the changes from <c>cluster/</c> to postpone until after the roll. A change is postponed if the running nodes refuse it, or
+    /// if it depends on a postponed change. In that case removals are postponed too, because an old definition may still use what would be
+    /// removed. Logins are always disabled at once.
     /// </summary>
-    /// <param name="refusals">The nodes' errors. A change counts as refused if an error contains "refuses" followed by its definition's
-    /// name.</param>
+    /// <param name="refusals">The error messages, each with text such as "refuses index template logs:".</param>
     public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
     {
         var acting = Changes.Where(change => change.Acts).ToList();
@@ -80,7 +80,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var logins = Changes.Where(AddsOrRemovesALogin).ToList();
         var neededRoles = logins.SelectMany(login => login.Wanted?.Needs ?? []).ToHashSet();
 
-        // Do not remove a role yet if another definition uses it. Only logins are changed now, and other definitions follow later.
+        // Keep a removed login's role for now if anything else in the cluster, such as another user, still uses that role.
         var others = Before.Values.Where(stored => !stored.IsDisabled).ExceptBy(logins.Select(login => login.Id), stored => stored.Id);
         var freedRoles = logins.SelectMany(login => login.Stored?.Uses ?? []).Except(others.SelectMany(stored => stored.Uses)).ToHashSet();
 
@@ -210,8 +210,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     /// <summary>
-    /// Returns a leftover template with the same priority as the declared template, since Elasticsearch does not allow both. Such leftovers
-    /// exist because an earlier release stored <c>logs.staging.json</c> as the template <c>logs.staging</c>.
+    /// Finds an old copy of an index template that prevents the template from being created. An earlier Quorum release stored the file
+    /// <c>logs.staging.json</c> as <c>logs.staging</c> instead of <c>logs</c>. Elasticsearch rejects <c>logs</c> while that copy has the
+    /// same priority.
     /// </summary>
     private static Id? ClashingOldTemplate(Definition wanted, ClusterContent content)
     {

@@ -34,14 +34,17 @@ internal sealed record RollbackPoint(string Roll, IReadOnlyDictionary<string, st
     /// <summary>The history number of the deployment that changed the nodes. Null if a release before 1.4.0 ran it.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The versions of the secure settings that the deployment introduced, even if no slot still uses them.</summary>
+    /// <summary>The version of each secure setting that the last deployment introduced. Kept even if the slots were rolled back.</summary>
     public IReadOnlyDictionary<string, long> Secrets { get; init; } = new Dictionary<string, long>();
 
     /// <summary>True once the deployment, or its rollback, has updated every slot.</summary>
     public bool IsFinished { get; init; }
 }
 
-/// <summary>The most recent deployments, and the data that is too large to store in <see cref="Deployed"/>.</summary>
+/// <summary>
+/// A cluster's most recent deployments, the settings and files that each deployed, and what a rollback would restore. This data is too
+/// large for the SSM parameter that holds <see cref="Deployed"/>.
+/// </summary>
 internal sealed record DeploymentHistory
 {
     public const int MostEntries = 20;
@@ -59,7 +62,7 @@ internal sealed record DeploymentHistory
     /// </summary>
     public IReadOnlyDictionary<string, long>? RejectedSecrets { get; init; }
 
-    /// <summary>A message that names the unreadable record, or null if all records were read.</summary>
+    /// <summary>A message that says which SSM parameter of the deployment history is damaged, or null if the history is intact.</summary>
     [JsonIgnore]
     public string? Damage { get; init; }
 
@@ -68,7 +71,8 @@ internal sealed record DeploymentHistory
     public bool IsPartlyRolled => RollbackPoint is { IsFinished: false, Number: var number }
         && !Deployments.Any(entry => entry.Number == number && entry.Result == HistoryEntry.RolledBack);
 
-    /// <returns>Null if a release before 1.4.0 deployed the part, or if the history has since been lost.</returns>
+    /// <summary>Returns the settings and files that were deployed to one part of the cluster, such as its stack or its nodes.</summary>
+    /// <returns>Null if a Quorum release before 1.4.0 deployed that part, or if the deployment history was lost.</returns>
     public Manifest? ManifestOf(DeployedPart? part) =>
         part?.Manifest is { } id && Manifests.TryGetValue(id, out var stored) ? Manifest.FromStored(stored) : null;
 

@@ -1,15 +1,16 @@
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>A cluster's deployed state and deployment history. Each method returns a copy that reflects one step of a run.</summary>
+/// <summary>What is deployed to a cluster now, and the history of its deployments. Each method returns an updated copy.</summary>
 internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory History)
 {
-    /// <summary>The changes to add to the run's history entry, or null if this step needs no entry.</summary>
+    /// <summary>The changes to list for this run in the deployment history, or null if there is nothing to record.</summary>
     public IReadOnlyList<string>? Changes { get; private init; }
 
     public DeploymentRecord Listing(params IEnumerable<string> changes) => this with { Changes = [.. Changes ?? [], .. changes] };
 
     /// <summary>
-    /// Stores the new list of settings and files for one part of the cluster, and notes how it differs from the previous list.
+    /// Records the settings and files that were just deployed to one part of the cluster, such as its nodes. Also lists what changed since
+    /// that part's previous deployment.
     /// </summary>
     public DeploymentRecord Replacing(DeployedPart? before, Manifest manifest)
     {
@@ -19,8 +20,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>Records that a roll has deployed this configuration to every node.</summary>
-    /// <param name="keepsRollback">True to keep an earlier rollback in effect. This is needed if this checkout lacks the rolled-back
-    /// commit, because a deployment from the main branch could still bring that commit back.</param>
+    /// <param name="keepsRollback">True to keep blocking a commit that was rolled back earlier. Pass true if this checkout does not contain
+    /// that commit. The main branch may still contain it, and would otherwise deploy it again.</param>
     public DeploymentRecord WithNodes(DeployedPart nodes, bool keepsRollback)
     {
         var isNew = nodes.Content != Deployed.Nodes?.Content;
@@ -60,8 +61,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>
-    /// Forgets which version of a secure setting was rolled back, by recording version 0, which SSM never uses. A recreated parameter
-    /// restarts at version 1, so its new value could otherwise be mistaken for the rolled-back value.
+    /// Records that a rolled-back secure setting was created again in SSM. Its version numbers then restart at 1, so the new value could
+    /// get the same number as the rolled-back value. To prevent a false match, the rolled-back version is recorded as 0.
     /// </summary>
     public DeploymentRecord WithSecretStoredAgain(string setting)
     {

@@ -3,9 +3,7 @@ namespace Quorum.Cluster.Deployments;
 /// <summary>The kind of a deployed item. The member names are stored in the deployment history, so they must not change.</summary>
 internal enum ItemKind
 {
-    /// <summary>
-    /// A build parameter, or a key of <c>InfraOptions</c>. A deployment records every setting that its Quorum release knows.
-    /// </summary>
+    /// <summary>A build parameter, or a key of <c>InfraOptions</c>. Settings are recorded even if they have their default value.</summary>
     Setting,
 
     /// <summary>A key of <c>NodeGroups</c>.</summary>

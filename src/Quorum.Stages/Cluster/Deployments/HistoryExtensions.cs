@@ -29,7 +29,8 @@ internal static class HistoryExtensions
     extension(CommandRun run)
     {
         /// <summary>
-        /// Returns the cluster for a read-only command. After this call, any advice to deploy refers to the currently deployed commit.
+        /// Returns the cluster for a read-only command, and remembers which commit is deployed. If the command later suggests <c>Deploy</c>
+        /// as a repair, it names that commit, so that the repair brings no new changes.
         /// </summary>
         public async Task<ProvisionedCluster> DeployedClusterAsync()
         {

@@ -4,8 +4,8 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Detects a GitHub workflow that runs on the main branch. Such a checkout is trusted as what the team wants deployed, even if it is too
-/// shallow to show earlier commits.
+/// Detects whether the build runs in a GitHub workflow on the main branch. Quorum then assumes that the checked-out commit is the one that
+/// the team wants deployed, even if the clone is shallow and its Git history cannot be checked.
 /// </summary>
 /// <param name="variable">Reads an environment variable.</param>
 internal sealed class MainBranch(string name, string root, Func<string, string?> variable)

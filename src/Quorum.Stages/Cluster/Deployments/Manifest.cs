@@ -2,7 +2,10 @@ using Quorum.Foundation;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>The items deployed to one part of a cluster, each with its value or a hash. It never contains a secret's value.</summary>
+/// <summary>
+/// Lists the settings and files deployed to one part of a cluster, such as its stack or its nodes. Each entry has a value or a hash. The
+/// values of secrets are never included.
+/// </summary>
 internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
 {
     public const char HashMark = '#';

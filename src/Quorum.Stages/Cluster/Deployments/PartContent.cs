@@ -4,7 +4,7 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Hashes the configuration of each part of a cluster. Equal hashes mean that two checkouts would deploy that part identically.
+/// Hashes the configuration of a cluster's stack or nodes, to find out whether two checkouts would deploy the same thing.
 /// </summary>
 internal static class PartContent
 {

@@ -19,14 +19,14 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     /// <summary>The reason for the expiry, if it is not the item's age.</summary>
     public string? Why { get; init; }
 
-    /// <summary>The words for what happens to the item, before and after its date.</summary>
+    /// <summary>The verb that messages use for a future date and for a past date, such as "expires" and "expired".</summary>
     internal (string Future, string Past) Verb { get; init; } = ("expires", "expired");
 
     /// <summary>
-    /// Returns the time at which the last part of a validity period begins, such as its last third. Warnings start then. A fixed number of
-    /// days would warn too late for a long period, and from the first day for a short period.
+    /// Returns when expiry warnings begin, for example when one third of the validity period is left. A fraction suits both long and short
+    /// validity periods, which a fixed number of days would not.
     /// </summary>
-    /// <param name="parts">The denominator of the fraction. For example, 3 selects the last third.</param>
+    /// <param name="parts">3 to warn during the last third, 4 to warn during the last quarter, and so on.</param>
     public static DateTimeOffset LastPart(int parts, DateTimeOffset begin, DateTimeOffset end) =>
         end - ((end - begin) / parts);
 

@@ -14,13 +14,13 @@ internal sealed record ExpiryList(DateTimeOffset Now, IReadOnlyList<ExpiringItem
 
     public IEnumerable<string> Warnings => DueLines.Concat(Unread);
 
-    /// <summary>The warnings of a smoke test.</summary>
+    /// <summary>The expiry warnings, as entries for the smoke test's report.</summary>
     public IEnumerable<KeyValuePair<string, string>> Facts =>
         Warnings.Select(line => KeyValuePair.Create(StageOutcome.Warning, line));
 
     /// <summary>
-    /// The text from which <c>nightly-issue.sh</c> updates the GitHub issue about expiring items. If nothing is due but the check was
-    /// incomplete, the text is empty, which makes the script leave an open issue open.
+    /// The input of <c>nightly-issue.sh</c>, which maintains a GitHub issue about what expires soon. The text lists the items that need
+    /// renewal, or is "none". If an incomplete check found no such item, the text is empty, and the script does not close the issue.
     /// </summary>
     public string ForTheIssue
     {

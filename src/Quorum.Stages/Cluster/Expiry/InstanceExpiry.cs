@@ -6,7 +6,9 @@ namespace Quorum.Cluster.Expiry;
 /// <summary>Converts an EC2 scheduled event into an item of the expiry list.</summary>
 internal static class InstanceExpiry
 {
-    /// <summary>Creates an item that is due immediately, because EC2 gives only days or weeks of notice.</summary>
+    /// <summary>
+    /// Converts a scheduled EC2 event to an expiry warning. The warning is shown at once, because EC2 gives only days or weeks of notice.
+    /// </summary>
     public static ExpiringItem Of(ScheduledEvent scheduled)
     {
         var what = $"the instance {scheduled.InstanceId} of {scheduled.Slot ?? "the bastion"}";

@@ -16,7 +16,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private int _holds;
 
     /// <summary>
-    /// The lock owner to pass to a roll driver. The driver checks that this run still holds the lock, but never acquires or releases it.
+    /// This run's identity as the holder of the cluster lock, for the code that runs a roll. That code only checks that the lock is still
+    /// held. It never acquires or releases the lock.
     /// </summary>
     public LockOwner Lent
     {
@@ -62,8 +63,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     }
 
     /// <summary>
-    /// Verifies that this run still holds the lock. Quorum's ECS and EC2 clients do this automatically, so call this method only before
-    /// stopping a node in some other way.
+    /// Verifies that this run still holds the cluster lock. Call this method before stopping a node without using ECS or EC2. Quorum's ECS
+    /// and EC2 clients already do this check themselves.
     /// </summary>
     /// <exception cref="TransientPortException">Another run may have taken over the lock.</exception>
     public async Task RequireTermAsync()

@@ -7,7 +7,10 @@ namespace Quorum.Cluster.Records;
 /// <summary>Another run that holds the cluster's lock.</summary>
 internal sealed class OtherRun(StageContext context)
 {
-    /// <summary>The maximum wait for the other run. It is short enough for the nightly job to report within its 30-minute limit.</summary>
+    /// <summary>
+    /// How long to wait for another run to release the cluster lock. The nightly CI job times out after 30 minutes, and needs time to
+    /// report its result after this wait.
+    /// </summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
 
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);

@@ -67,8 +67,8 @@ internal sealed class SsmLock(RecordStore records)
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
 
-        // Go back through the parameter's versions to the last valid write. A write is invalid if another run wrote between the writer's
-        // read and its write. If SSM no longer has the earlier versions, the invalid write counts as the lock until it expires.
+        // Find the newest valid version of the lock's SSM parameter. For example, if two runs both read version 4 and then write, version 5
+        // is valid and version 6 is not. If SSM no longer has version 5, version 6 is used until that lock expires.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);

@@ -46,7 +46,9 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
             ? new(bytes, TimeSpan.FromSeconds(seconds))
             : default;
 
-    /// <summary>Records the size and duration of a drain. Errors are ignored, because only plans use this record.</summary>
+    /// <summary>
+    /// Records how many bytes a drain moved and how long it took. Errors are ignored, because the figures are only used for time estimates.
+    /// </summary>
     public Task NoteDrainPaceAsync(DrainPace pace, CancellationToken cancellation) => AwsFailures.OrElse(
         _ => default,
         () => _records.WriteAsync(
@@ -68,8 +70,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
         await _records.WriteAsync(RecordName.Bootstrapped, clusterUuid, cancellation);
 
     /// <summary>
-    /// Ensures that the SSM parameter that records whether the cluster has formed exists. Task definitions refer to this parameter, so ECS
-    /// cannot start a task without it.
+    /// Creates the SSM parameter <c>bootstrapped</c> if it is missing. The parameter records whether the cluster has formed. Task
+    /// definitions refer to it, so ECS cannot start a task without it.
     /// </summary>
     public async Task EnsureBootstrappedExistsAsync(CancellationToken cancellation)
     {
@@ -80,8 +82,8 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
     }
 
     /// <summary>
-    /// Deletes the cluster's records and releases its lock after its data is gone. A new cluster with the same name then bootstraps from
-    /// scratch.
+    /// Deletes the SSM parameters that track the cluster's formation, rolls and deployments, and releases the cluster lock. Call this after
+    /// the cluster's data was deleted, so that a new cluster with the same name bootstraps from scratch.
     /// </summary>
     public async Task ForgetClusterAsync(CancellationToken cancellation)
     {
@@ -89,7 +91,9 @@ public sealed class SsmRollStore(IAmazonSimpleSystemsManagement ssm, string path
         await _lock.BreakAsync(cancellation);
     }
 
-    /// <summary>Deletes the cluster's records but keeps the lock, for a caller that holds it.</summary>
+    /// <summary>
+    /// Deletes the SSM parameters that track the cluster's formation, rolls and deployments. The caller keeps the cluster lock.
+    /// </summary>
     internal async Task ForgetRecordsAsync(CancellationToken cancellation)
     {
         string[] records = [RecordName.Bootstrapped, RecordName.Roll, RecordName.LastDrain, RecordName.DeployedCommit, RecordName.Deployed];

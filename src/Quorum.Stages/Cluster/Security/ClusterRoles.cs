@@ -73,7 +73,7 @@ public static class ClusterRoles
         "cluster:monitor/main", "cluster:monitor/xpack/info", "cluster:monitor/xpack/license/get",
         "cluster:monitor/settings", "cluster:monitor/allocation/explain",
         "cluster:monitor/fetch/health/info", // the health report API calls this on the user's behalf
-        // These four are for the Curl command.
+        // The next four actions let users query these monitoring APIs with Quorum's Curl command.
         "cluster:monitor/stats", "cluster:monitor/nodes/hot_threads", "cluster:monitor/nodes/usage", "cluster:monitor/remote/info",
         "monitor_snapshot", // to read repositories, running snapshots and the age of the last snapshot
         "read_ilm", // to check that no index is being shrunk before a slot stops
@@ -105,8 +105,8 @@ public static class ClusterRoles
         "indices:admin/data_stream/lifecycle/get", "indices:admin/data_stream/lifecycle/explain",
     ];
 
-    // The deploy user must not create templates or ingest pipelines. That user may read the indices quorum-*, so a template that gives the
-    // team's indices a quorum-* alias would let the user read them too. A pipeline would let the user change the team's documents.
+    // The deploy user must not access the team's documents, so it may create neither ingest pipelines nor templates. A pipeline could
+    // change documents. A template could give the team's indices an alias that matches quorum-*, which this user may read.
     private static readonly string[] Deploying =
     [
         "cluster:admin/settings/update", // to restrict allocation while a slot restarts, and to enable it again

@@ -4,9 +4,9 @@ using Quorum.Secrets;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Records secure settings that were removed, but whose SSM parameters an ECS service still needs to start a task. New task definition
-/// revisions omit these settings. Each entry includes the parameter's version, so a setting that is stored again no longer counts as
-/// removed.
+/// Lists the secure settings that a user has removed, but whose SSM parameters cannot be deleted yet. ECS needs such a parameter until no
+/// service's task definition refers to it. New task definitions omit the listed settings. A setting no longer counts as removed once its
+/// parameter gets a new version.
 /// </summary>
 internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 {
@@ -63,7 +63,10 @@ internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
         return [.. text.Split(' ').Where(entry => entry.Split('/') is [.., "keystore", var setting] && !SecureSettings.IsQuorums(setting))];
     }
 
-    /// <summary>Writes the record. An empty record is kept, because SSM requires 30 seconds before a deleted name is reused.</summary>
+    /// <summary>
+    /// Writes the list of removed secure settings to an SSM parameter. The parameter is kept even if the list is empty, because a deleted
+    /// parameter cannot be created again for 30 seconds.
+    /// </summary>
     private async Task WriteAsync(List<string> entries, CancellationToken cancellation) =>
         await store.WriteAsync(Record, string.Join(' ', entries.DefaultIfEmpty("none")), overwrite: true, cancellation);
 }

@@ -35,9 +35,9 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
     }
 
     /// <summary>
-    /// Returns whether the response may be caused by an unavailable security index. The status is not always 401. A node with a cached
-    /// login accepts the request, and may forward it to a restarted node that cannot find the role. That failure appears as a 403 from the
-    /// master, or inside a 200 response to a request for all nodes.
+    /// Returns whether a request may have failed because the security index is unavailable. The usual sign is status 401. However, a node
+    /// that has cached the login may forward the request to a restarted node, which cannot look up the user's role. The response is then a
+    /// 403, or a 200 from <c>/_nodes</c> that lists failed nodes.
     /// </summary>
     private static async Task<bool> IsLockedOutAsync(
         HttpRequestMessage request, HttpResponseMessage response, CancellationToken cancellation)
@@ -47,7 +47,7 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         return response.StatusCode switch
         {
             HttpStatusCode.Unauthorized => true,
-            // Newer versions return 503 for the elastic user.
+            // While the security index is unavailable, newer Elasticsearch versions reject the elastic user with 503 instead of 401.
             HttpStatusCode.ServiceUnavailable => await BodyContainsAsync("retrieve password hash"),
             HttpStatusCode.Forbidden => await BodyContainsAsync("were not found"),
             HttpStatusCode.OK when queriesAllNodes => await BodyContainsAsync("security_exception"),
@@ -76,8 +76,8 @@ internal sealed class RescueHandler(Func<Task<HttpMessageHandler?>> reach) : Del
         }
         catch (Exception e) when (e is StageException or HttpRequestException)
         {
-            // This failure is expected with the IAM role of the nightly job, or of a slot that acts as the bastion. Neither role may read
-            // the password of the file realm superuser.
+            // Some IAM roles may not read the emergency superuser's password, so an error is expected here. This applies to the nightly CI
+            // job, and to a slot that acts as the bastion.
             return null;
         }
     }

@@ -14,14 +14,16 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
 
     private const string Prefix = "quorum-rescue-";
 
-    /// <summary>Returns the numbers of the rescue users that a node must accept. Each certificate rotation creates a new number.</summary>
+    /// <summary>
+    /// Returns which emergency superusers a node must accept, such as 1 for <c>quorum-rescue-1</c>. During the first step of a certificate
+    /// rotation, a node accepts both the current user and the next user.
+    /// </summary>
     public static int[] Generations(TlsState state) =>
         state.Step == RotationStep.Trust ? [state.Certificates, state.Certificates + 1] : [state.Certificates];
 
     /// <summary>
-    /// Returns the name of the SSM parameter that holds the rescue user's entry for Elasticsearch's <c>users</c> file. The entry is stored
-    /// under the certificates' path, and the password under the passwords' path. IAM roles that older Quorum releases created can already
-    /// read both paths.
+    /// Returns the name of the SSM parameter with the emergency superuser's line for Elasticsearch's <c>users</c> file. The parameter is
+    /// stored next to the certificates, because IAM roles from older Quorum releases can already read that path.
     /// </summary>
     public static string LineParameter(SecretNames names, int generation) => $"{names.Tls}/{generation}/rescue-user";
 
@@ -56,8 +58,8 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
             var parameter = PasswordParameter(generation);
             var line = LineParameter(names, generation);
 
-            // If SSM has the user's entry for the users file, the password was already created. A lost password is not replaced, because
-            // the nodes would not accept a new one.
+            // Skip a user whose password hash is already in SSM, even if the password itself was lost. The nodes have loaded that hash, and
+            // would reject a new password.
             if (existing.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
@@ -71,7 +73,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     }
 
     /// <summary>
-    /// Deletes the rescue password from before the certificate rotation. The user's entry for the <c>users</c> file is deleted separately,
+    /// Deletes the password of the emergency superuser that a certificate rotation has replaced. The password's hash is deleted separately,
     /// with the old certificates.
     /// </summary>
     public Task RetireAsync(TlsState state, CancellationToken cancellation) =>

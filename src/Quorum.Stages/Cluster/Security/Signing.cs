@@ -1,9 +1,9 @@
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Records when the slots' certificates were last signed, and when they expire. A node loads its certificate at startup, so a node that
-/// started before the signing still has an older certificate. Quorum thus knows each node's expiry date without querying the cluster or
-/// reading a slot's secrets.
+/// Records when the slots' certificates were last signed, and when they expire. A node loads its certificate only at startup, so its start
+/// time shows whether it has the new certificate or an older one. Quorum can therefore tell when each node's certificate expires without
+/// reading that certificate.
 /// </summary>
 /// <param name="Ends">The expiry time of the certificates in SSM.</param>
 /// <param name="FormerEnds">The earliest certificate expiry among the nodes that started before the signing.</param>

@@ -22,11 +22,9 @@ public enum RotationStep
     Distrust,
 }
 
-/// <summary>
-/// Records which certificates and CAs the task definitions refer to. A task always gets a matching key and certificate, even if it restarts
-/// while Quorum updates SSM. This is because a renewal overwrites only the certificate, and a rotation stores new keys under a new SSM
-/// path. A key is never overwritten while its certificate is valid.
-/// </summary>
+/// <summary>Records which certificates and CAs the task definitions refer to.</summary>
+/// <remarks>A task that starts while Quorum updates SSM still gets a key and a certificate that match. A renewal of a valid certificate
+/// keeps the key, and a rotation stores the new key and certificate under a new SSM path.</remarks>
 /// <param name="Trust">The number of CAs that have been added to the trust store. Each addition gives every slot a new revision.</param>
 /// <param name="Certificates">The generation of the slots' certificates: a number that each rotation increases.</param>
 /// <param name="Step">The current step of a rotation, or null if no rotation is in progress.</param>

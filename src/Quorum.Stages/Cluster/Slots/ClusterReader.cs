@@ -34,7 +34,8 @@ internal sealed class ClusterReader(
     /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
     public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
     {
-        // Without a master, shutdown records and settings cannot be removed anyway, and each read would only time out.
+        // If there is no master, do not read the shutdown records and settings. The requests would time out, and nothing could be cleaned
+        // up anyway.
         if (await client.WhyAwayAsync(cancellation) is not null) return unread;
 
         return unread with

@@ -89,7 +89,8 @@ public sealed class ElasticsearchAdapter(
         }
         catch (Exception e) when (e is ElasticsearchException || (e is OperationCanceledException && timeout.IsCancellationRequested))
         {
-            // Treat the cluster state as changed. The roll then reads the entire state, and that read reports the error.
+            // If this quick check fails, report that the cluster state has changed. The roll then does a full read, which reports any error
+            // that persists.
             return false;
         }
     }
@@ -149,8 +150,8 @@ public sealed class ElasticsearchAdapter(
     }
 
     /// <summary>
-    /// Reads the progress of running snapshots. After a timeout, this request is skipped for a while, and only finished shards count as
-    /// progress.
+    /// Reads how many bytes the running snapshots have copied. If the request times out, it is not sent again for ten minutes. During that
+    /// time, progress is measured only by the number of finished shards.
     /// </summary>
     private async Task<IReadOnlyList<SnapshotProgress>> ProgressOfAsync(
         IReadOnlyList<RunningSnapshot> running, ElasticsearchClient client, CancellationToken cancellation)

@@ -11,8 +11,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finds out why a slot does not start. ECS itself reports only an exit code, or that the instance lacks some attribute. If the cause
-/// cannot be read, the roll continues without it.
+/// Finds out why a slot's task does not start, from the container's log and the instance's ECS attributes. ECS's own messages are too
+/// vague, such as a bare exit code. A failure to find the cause does not stop the roll.
 /// </summary>
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
@@ -34,8 +34,8 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         {
             var missing = await AwsFailures.OrElse(_ => null, () => MissingAsync(service, cancellation));
 
-            // The cached instance list is a few seconds old, and may still show an instance that is gone. Mark the instance as not ready,
-            // or the roll would blame the failed start on the new task definition.
+            // The slot's instance is gone, although a read a few seconds ago may have shown it as ready. Mark it as not ready, so that the
+            // roll does not blame the new task definition for the failed start.
             if (missing == NoInstance) view = view with { InstanceReady = false, ReadyInstance = null };
             return view with { Unplaced = missing ?? placementEvent };
         }
@@ -84,7 +84,8 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
     {
         var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{failure.TaskArn.Split('/')[^1]}";
 
-        // Wait briefly for the log when a failed task is first seen, because a rollback may start as soon as the failure is reported.
+        // When a failed task is first seen, wait briefly for its log to arrive. A rollback may start right after this call, and its message
+        // should include the cause.
         var limit = _byTask.TryGetValue(failure.TaskArn, out var known) ? TimeSpan.Zero : FirstWait;
         if (known.IsFinal) return known.Cause;
 

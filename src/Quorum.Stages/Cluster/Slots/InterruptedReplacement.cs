@@ -5,8 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Finishes an instance replacement that an interrupted roll began, before any command starts that slot. Otherwise the slot would have no
-/// instance, or would start on a Spot instance that Auto Scaling is about to terminate.
+/// Finishes replacing a slot's EC2 instance after a roll was interrupted. This must happen before the slot starts again. Otherwise the slot
+/// could have no instance, or start on a Spot instance that Auto Scaling is about to terminate.
 /// </summary>
 internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Policy policy, IClock clock)
 {

@@ -3,7 +3,10 @@ using Quorum.Rollout;
 
 namespace Quorum.Cluster.Slots;
 
-/// <summary>Parses a parameter that lists slots. It cannot be validated before the run, because the names come from the stack.</summary>
+/// <summary>
+/// Parses a build parameter that lists slot names. The names are validated here rather than at startup, because the valid names must first
+/// be read from the Pulumi stack.
+/// </summary>
 internal static class NamedSlots
 {
     /// <param name="given">Slot names, separated by + or a comma.</param>

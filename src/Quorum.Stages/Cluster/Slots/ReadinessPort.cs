@@ -25,8 +25,9 @@ internal static class ReadinessPort
         return version >= firstAffected && version < firstFixed;
     }
 
-    /// <exception cref="StageException">An earlier Quorum release deployed an affected master without the file-based settings
-    /// file.</exception>
+    /// <summary>Checks that restoring a snapshot's global state will not close the nodes' readiness ports.</summary>
+    /// <exception cref="StageException">A master-eligible node runs an Elasticsearch version that has this bug, and was deployed before
+    /// Quorum had a workaround.</exception>
     public static async Task RequireSafeAsync(EcsClusterReader ecs, InfraOutputs infra, CancellationToken cancellation)
     {
         var masters = await ecs.ServicesAsync(infra.MasterEligible.Select(slot => slot.Name), cancellation);

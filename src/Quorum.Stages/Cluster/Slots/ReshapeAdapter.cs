@@ -37,9 +37,9 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
     }
 
     /// <summary>
-    /// Returns the node names to store in the cluster setting <see cref="ElasticsearchClient.ExcludedNames"/>. That setting overrides the
-    /// exclusions in <c>elasticsearch.yml</c>, so during a drain it must repeat them. The result is empty once only the file's exclusions
-    /// remain.
+    /// Returns the node names to exclude from shard allocation through the cluster settings API. A value set through the API overrides
+    /// <c>elasticsearch.yml</c>, so the result also includes the nodes that this file excludes. When the drain is over, the result is
+    /// empty, and the file applies again.
     /// </summary>
     private static IEnumerable<string> KeepingConfigured(string[] configured, string[] before, IReadOnlyList<string> wanted)
     {

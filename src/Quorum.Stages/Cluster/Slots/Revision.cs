@@ -38,7 +38,10 @@ internal sealed class Revision(TaskDefinition definition)
     /// <summary>Returns whether the later revision has any change that a rollback would revert.</summary>
     public bool IsChangedIn(Revision later) => !In(later).HasTheContentOf(later);
 
-    /// <summary>Returns a copy that takes its certificates, memory, address and stack resources from the slot's current revision.</summary>
+    /// <summary>
+    /// Returns a copy of this older revision that can run on the slot today. The certificates, memory limit, address, volumes and IAM roles
+    /// are taken from the slot's current revision.
+    /// </summary>
     public Revision In(Revision present)
     {
         var now = present.Container;

@@ -5,8 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Detects changes to master and data roles. An ordinary roll must never apply them, because it does not first move shards or update the
-/// voting configuration.
+/// Detects whether a node gains or loses a master or data role. Such a change needs more than an ordinary roll: shards must be moved, or
+/// the voting configuration updated, before the node restarts.
 /// </summary>
 internal static class RoleChanges
 {

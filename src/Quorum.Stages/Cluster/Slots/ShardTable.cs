@@ -10,14 +10,14 @@ namespace Quorum.Roll;
 /// <summary>Builds the shard table: every copy of every shard, with its node and whether it is in sync.</summary>
 public sealed class ShardTable
 {
-    /// <summary>The setting's name without its <c>index.</c> or <c>cluster.</c> prefix.</summary>
+    /// <summary>The name of the setting that limits shards per node, without its <c>index.</c> or <c>cluster.</c> prefix.</summary>
     internal const string MostPerNode = "routing.allocation.total_shards_per_node";
 
     private const int LongestReason = 240;
 
     private Built? _last;
 
-    /// <summary>True if the last two polls found the same cluster state, which shows that it did not change between them.</summary>
+    /// <summary>True if the cluster state did not change between the last two polls.</summary>
     private bool _isSteady;
 
     /// <summary>Returns the shard table, which is rebuilt only if the cluster state or the roll's target state has changed.</summary>

@@ -12,10 +12,10 @@ namespace Quorum.Pipeline;
 /// </summary>
 public sealed class SlotGuard(StageContext context)
 {
-    /// <summary>Slots that the checked plan removes and does not replace.</summary>
+    /// <summary>The slots that the planned stack update removes permanently.</summary>
     private IReadOnlyList<string> _removed = [];
 
-    /// <summary>Slots of a running cluster that lose their volumes under the checked plan.</summary>
+    /// <summary>The slots that would lose their volumes in the planned stack update. Empty if the cluster has not formed yet.</summary>
     public IReadOnlyList<string> Gone { get; private set; } = [];
 
     /// <summary>Checks the plan without changing anything. Skips the check if the plan changes no volume.</summary>

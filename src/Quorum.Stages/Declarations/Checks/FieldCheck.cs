@@ -9,9 +9,9 @@ namespace Quorum.Declarations.Checks;
 /// <summary>Checks a JSON object for fields that are unknown, have the wrong type or are missing.</summary>
 internal sealed partial class FieldCheck(SourceFile file, Version version)
 {
-    /// <param name="fields">The allowed field names, separated by spaces. A name can have a type suffix: {} for an object, [] for a list,
-    /// or a colon and the name of a <see cref="Shape"/>. After that, ! marks a required field, and @9 a field that needs version 9 or
-    /// later.</param>
+    /// <param name="fields">The allowed fields, separated by spaces. For example, <c>phases{}</c> is an object, <c>roles[]</c> is a list,
+    /// and <c>max_age:time</c> has the <see cref="Shape"/> named time. Append <c>!</c> if the field is required, and then <c>@9</c> if it
+    /// needs Elasticsearch 9 or later.</param>
     /// <returns>True if the object is valid.</returns>
     public bool Check(JsonNode? node, string what, string fields)
     {
@@ -51,7 +51,7 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         return isValid;
     }
 
-    // A null counts as missing only if the field's type accepts null. Any other null was already reported as a wrong type.
+    // A required field that is set to null counts as missing, unless the type check has already reported that null.
     private static bool IsMissing(Field field, JsonObject map) =>
         !map.ContainsKey(field.Name) || (map[field.Name] is null && field.Shape.Fits(null));
 

@@ -15,7 +15,8 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
 
     public void Check(JsonNode script)
     {
-        // Convert a search template to a string, as Elasticsearch stores it, so that the plan can compare the two.
+        // Elasticsearch stores a search template as a string. Convert the file's template too, so that Plan can compare it with the stored
+        // template.
         if (script["source"] is JsonObject template) script["source"] = template.ToJsonString(Unescaped);
         if (!fields.Check(script, "script", "lang:text! source:text! options{} params{}")) return;
 

@@ -51,7 +51,8 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
     }
 
     /// <summary>
-    /// Returns a sample with the kinds of characters that the formatted date will contain. Month and day names contain capitals.
+    /// Returns sample text to replace the date math in a snapshot name, so that the name's characters can be validated. For example, the
+    /// format MMM gives "Jan", whose capital letter is not allowed.
     /// </summary>
     private static string SampleDate(Match date)
     {

@@ -16,7 +16,8 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
         var rules = body["synonyms_set"]!.AsArray();
         if (rules.Count > Most) file.Refuse(rules, $"the set has more than {Most} rules", "split it");
 
-        // A GET response has only ten rules by default. Applying a pasted response would delete the remaining rules.
+        // Refuse a file that was pasted from an incomplete GET /_synonyms response, which has only ten rules by default. Applying the file
+        // would delete all other rules of the set.
         if (body.Remove("count", out var count) && EsValue.Number($"{count}") > rules.Count)
             file.Refuse(
                 body,
