@@ -58,8 +58,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private bool MayChoose => UsesRunCommand && context.Settings.SessionPlugin != SessionPlugin.None;
 
     /// <summary>
-    /// Chooses between tunnel and RunCommand. This also happens automatically when a login or the node list is requested. The choice is
-    /// deferred until a slot has a host name, because the bastion resolves the name as soon as a session starts.
+    /// Chooses between an SSM tunnel and RunCommand for reaching the cluster. It does nothing until a slot has a DNS record, because the
+    /// bastion needs that record to open a tunnel. Reading a login or the node list also makes this choice.
     /// </summary>
     public async Task ChooseAccessMethodAsync(CancellationToken cancellation)
     {

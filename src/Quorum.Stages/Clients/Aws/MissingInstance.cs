@@ -71,7 +71,8 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         let verb = same.Count() == 1 ? "has" : "have"
         select $"{string.Join(", ", same)} {verb} no instance: {same.Key}";
 
-    /// <param name="then">The final step of the advice, to be taken once nothing blocks the instances from launching.</param>
+    /// <summary>Returns advice for instances that failed to launch, one step per line, such as raising the vCPU quota.</summary>
+    /// <param name="then">The last line of the advice, such as running the command again.</param>
     public static string NextStepsOf(IEnumerable<MissingInstance> all, string then) =>
         string.Join('\n', all.Select(missing => missing.WayOut).OfType<string>().Distinct().Append(then));
 }

@@ -9,7 +9,7 @@ namespace Quorum.Clients.Aws;
 /// </remarks>
 internal sealed partial class NoCredentialsException(Exception cause) : AmazonClientException(Describe(cause))
 {
-    /// <summary>The prefix of this exception's message. It identifies the error in check results, which store only the message.</summary>
+    /// <summary>The start of this exception's message. Code that has only an error's text searches it for this phrase.</summary>
     public const string Words = "there are no AWS credentials";
 
     /// <summary>

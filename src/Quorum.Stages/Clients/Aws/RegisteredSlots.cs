@@ -5,9 +5,9 @@ using Quorum.Rollout;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Tracks which slots have a DNS record in the private zone. A name must not be queried before its record exists, because the VPC resolver
-/// caches negative responses. A slot writes its record before starting the ECS agent, and the record outlives the instance. Any slot that
-/// has ever registered with ECS therefore has a record.
+/// Tracks which slots have a DNS record. Looking up a slot's host name too early would make the VPC resolver cache "not found". This class
+/// therefore queries ECS instead of DNS: a slot creates its DNS record before it registers with ECS, and keeps the record when its instance
+/// is terminated.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {

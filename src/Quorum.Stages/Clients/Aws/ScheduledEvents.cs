@@ -44,7 +44,9 @@ internal static class ScheduledEvents
 
     private static string? SlotOf(Instance instance) => instance.Tags.Value(TaggedInstances.SlotTag);
 
-    /// <summary>Checks for a slot tag or the bastion's tag, because a team's own instances may also have the cluster tag.</summary>
+    /// <summary>
+    /// Returns whether the instance is a slot or the bastion. A team may also put the cluster tag on unrelated instances.
+    /// </summary>
     private static bool IsSlotOrBastion(Instance instance) =>
         SlotOf(instance) is not null || instance.Tags.Value(TaggedInstances.RoleTag) == "bastion";
 

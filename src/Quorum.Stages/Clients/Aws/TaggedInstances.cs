@@ -16,7 +16,8 @@ internal static class TaggedInstances
     public static async Task<List<Instance>> TaggedAsync(
         this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
     {
-        // Use an identical request for every lookup without tag values, so that these lookups share one cached response.
+        // If any tag value matches, list all the cluster's instances and filter them locally. Such lookups can then share one cached
+        // response.
         List<Filter> filters = values.Count == 0
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];
@@ -36,7 +37,10 @@ internal static class TaggedInstances
 
     public static string? Value(this List<Tag>? tags, string key) => tags?.Find(tag => tag.Key == key)?.Value;
 
-    /// <summary>Finds the slots' data volumes by the same rule as a slot's start-up script.</summary>
+    /// <summary>
+    /// Finds the slots' data volumes. Like a slot's start-up script, it selects by tag and skips volumes that were created with an
+    /// instance, such as root volumes.
+    /// </summary>
     public static async Task<List<Volume>> DataVolumesAsync(this IAmazonEC2 ec2, string cluster, CancellationToken cancellation)
     {
         var request = new DescribeVolumesRequest

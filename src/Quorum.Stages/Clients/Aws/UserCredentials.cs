@@ -28,7 +28,7 @@ internal sealed class UserCredentials : AWSCredentials
         {
             throw tls;
         }
-        // A network failure while credentials are renewed is not wrapped, because logging in again would not fix it.
+        // A network failure is not reported as missing credentials, because logging in again would not fix it.
         catch (Exception failure) when (failure is not (OperationCanceledException or HttpRequestException))
         {
             throw new NoCredentialsException(failure);

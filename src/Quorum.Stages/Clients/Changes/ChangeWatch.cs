@@ -13,8 +13,8 @@ internal enum Change
 }
 
 /// <summary>
-/// Notifies the command runner before each write to AWS or Elasticsearch, and delays the write until the runner returns. The runner can
-/// therefore record that a command is in progress before the command changes anything.
+/// Calls a listener before each write to AWS or Elasticsearch, and waits for the listener to finish. Quorum uses this to record that a
+/// command is in progress before the command changes anything.
 /// </summary>
 internal sealed class ChangeWatch
 {

@@ -1,8 +1,6 @@
 namespace Quorum.Clients.Changes;
 
-/// <summary>
-/// Notifies the runner before an Elasticsearch client sends a write. Any call that is not known to be harmless counts as a write.
-/// </summary>
+/// <summary>Calls a listener before each write to Elasticsearch. Any request that is not known to be harmless counts as a write.</summary>
 internal sealed class ElasticsearchChanges(ChangeWatch watch) : DelegatingHandler
 {
     /// <summary>APIs that make no visible change, although they are not called with GET.</summary>

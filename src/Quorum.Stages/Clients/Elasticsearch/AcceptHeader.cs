@@ -6,11 +6,13 @@ internal static class AcceptHeader
     private const string Json = "application/json";
     private const string JsonOfVersion8 = "application/vnd.elasticsearch+json; compatible-with=8";
 
-    /// <summary>Returns the version 8 compatibility header for a read of a node's local cluster state, and plain JSON otherwise.</summary>
+    /// <summary>
+    /// Returns the <c>Accept</c> header: <c>compatible-with=8</c> for <c>/_cluster/state?local=true</c>, and plain JSON for other requests.
+    /// </summary>
     /// <remarks>
-    /// Before 9.2, that read needs <c>local=true</c>. Later versions log the parameter as a critical deprecation, unless the request has
-    /// the compatibility header. The same request must work on both, because a cluster has mixed versions during an upgrade. Version 7.17
-    /// treats the header as plain JSON.
+    /// Nodes before 9.2 need <c>local=true</c> to return their own cluster state. Newer nodes log that parameter as a critical deprecation,
+    /// unless the request has <c>compatible-with=8</c>. During an upgrade, a request can reach either kind of node. Version 7.17 treats the
+    /// header as plain JSON.
     /// </remarks>
     /// <param name="path">Path and query.</param>
     public static string For(string path) => RequestsLocalState(path) ? JsonOfVersion8 : Json;

@@ -7,15 +7,15 @@ namespace Quorum.Clients.Elasticsearch;
 /// <param name="Limit">The job's time limit.</param>
 internal sealed record BastionJob(string Name, JsonObject Order, TimeSpan Limit);
 
-/// <summary>Shares state between an Elasticsearch client and the RunCommand handler. Other access methods ignore it.</summary>
+/// <summary>Tracks whether an Elasticsearch client's requests reach the cluster through SSM RunCommand.</summary>
 internal sealed class RunCommandState
 {
     /// <summary>The header that marks a response that arrived through RunCommand.</summary>
     public const string Header = "Quorum-By-Command";
 
     /// <summary>
-    /// Marks a request that Quorum itself sends, as opposed to a user's request. SSM keeps responses in its command history, so a response
-    /// to Quorum's own request could expose document data that no user has asked to see.
+    /// Marks a request as Quorum's own, as opposed to one that a user sends with <c>Curl</c>. Quorum's own requests must not leave document
+    /// contents in the SSM command history.
     /// </summary>
     public static readonly HttpRequestOptionsKey<ElasticsearchCall> Call = new("quorum.call");
 

@@ -10,7 +10,7 @@ namespace Quorum.Clients.Git;
 /// <summary>Runs read-only git commands in the repository where Quorum was started.</summary>
 internal sealed class Checkout(string root)
 {
-    /// <summary>The maximum number of commits to search. Only commits that changed the cluster's files count.</summary>
+    /// <summary>The maximum number of commits to search. Only commits that changed a deployed folder, such as infra/, count.</summary>
     private const int MaxCommits = 50;
 
     /// <summary>The maximum number of paths in one git command, because Windows limits the length of a command line.</summary>
@@ -22,7 +22,10 @@ internal sealed class Checkout(string root)
     /// <summary>Returns the full id of HEAD, or null if git is not installed or there is no repository or commit.</summary>
     public string? Head() => RunGit("rev-parse", "--verify", "--quiet", "HEAD");
 
-    /// <summary>Returns whether the cluster's files differ from HEAD. Untracked files count unless git ignores them.</summary>
+    /// <summary>
+    /// Returns whether a deployed folder, such as cluster/ or infra/, has uncommitted changes. Untracked files count unless git ignores
+    /// them.
+    /// </summary>
     public bool IsDirty() => RunGit(["--no-optional-locks", "status", "--porcelain", "--", .. OwnFolders]) is { Length: > 0 };
 
     /// <summary>Returns whether this is a shallow clone, as is usual in a CI job.</summary>
@@ -35,8 +38,8 @@ internal sealed class Checkout(string root)
     public bool LeadsTo(string commit) => IsId(commit) && IsAncestor("HEAD", commit);
 
     /// <summary>
-    /// Returns whether the first commit descends from the second, or the folder is identical in both. Returns false if the clone lacks
-    /// either commit.
+    /// Returns whether the first commit includes the second commit's changes to a folder. It does if it descends from the second commit, or
+    /// if the folder is identical in both. Returns false if the clone lacks either commit.
     /// </summary>
     public bool HasChangesOf(string commit, string other, string folder) =>
         IsId(commit) && IsId(other) && (IsAncestor(other, commit) || RunGit("diff", "--quiet", commit, other, "--", folder) is not null);

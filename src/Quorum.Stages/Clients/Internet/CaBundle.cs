@@ -15,8 +15,7 @@ internal sealed class CaBundle : DelegatingHandler
     public const string Variable = "AWS_CA_BUNDLE";
 
     /// <summary>
-    /// The phrase that identifies an untrusted certificate error. The exception type cannot be used for this, because the results of checks
-    /// and rolls store only the message.
+    /// The phrase in every error message about an untrusted certificate. Code that has only an error's text searches it for this phrase.
     /// </summary>
     public const string UntrustedPhrase = "has a certificate that this machine does not trust";
 
@@ -57,7 +56,7 @@ internal sealed class CaBundle : DelegatingHandler
         }
         catch (HttpRequestException failed) when (failed.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            // The original .NET message only says "see inner exception".
+            // Put the cause of the TLS failure in the message, because .NET's own message only says "see inner exception".
             var message = $"TLS with {request.RequestUri?.Host} failed: {failed.GetBaseException().Message}";
             throw new HttpRequestException(failed.HttpRequestError, message, failed.InnerException);
         }

@@ -27,8 +27,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Returns whether the data in the local volumes was written by containers or by simulated nodes. The embedded AWS uses the same files
-    /// to detect this.
+    /// Returns "containers" or "simulated", depending on which kind of node wrote the data in the local volumes. The embedded AWS has its
+    /// own copy of this check.
     /// </summary>
     /// <returns>Null when no node has written anything yet.</returns>
     public string? KeptRuntime()
@@ -46,8 +46,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
 
     /// <summary>
-    /// Returns whether this folder is a copy of the given folder. A copy contains the same access key, but must not control the process
-    /// that serves the original.
+    /// Returns whether this state folder of the embedded AWS was copied from the given folder. Both then contain the same access key, so a
+    /// copied checkout could otherwise control the original checkout's embedded AWS.
     /// </summary>
     public bool IsCopyOf(string original)
     {
@@ -65,8 +65,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     }
 
     /// <summary>
-    /// Finds embedded AWS processes whose state folder used to be at this path, and which still occupy the nodes' addresses. Their API is
-    /// unusable, because the access key was deleted with the folder. Works only on Linux.
+    /// Finds embedded AWS processes that kept running after their state folder was removed from this path. They still occupy the nodes'
+    /// addresses. They cannot be stopped through their API, because the access key was in the removed folder. Works only on Linux.
     /// </summary>
     public IReadOnlyList<int> Orphans()
     {
@@ -113,7 +113,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         if (!WasStartedForThisPath(pid)) return false;
 
-        // Check that the process sees this folder. If the process runs in a container, the same path may refer to a different folder.
+        // Skip an embedded AWS for which the same path leads to a different folder, as can happen in a container.
         var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
         if (!seesThisFolder) return false;
 

@@ -11,7 +11,7 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>The embedded AWS's response to <c>/_quorum/health</c>.</summary>
-/// <param name="Modules">The modules that the process runs, or null if its version does not report them.</param>
+/// <param name="Modules">The .NET modules (DLLs) of the running embedded AWS, or null if it is too old to report them.</param>
 public sealed record LocalCloudHealth(
     string Status, string Version, int Pid, string Folder, string Runtime, string RuntimeReason, string BaseImage = "",
     IReadOnlyList<ProgramModule>? Modules = null)
@@ -40,14 +40,15 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private readonly LocalCloudFolder _folder = new(settings);
 
     /// <summary>
-    /// Returns the settings with the port on which this folder's embedded AWS actually listens. That port differs if the process was
-    /// started with other settings, or if the configured port was in use.
+    /// Returns a copy of the settings in which <c>LocalPort</c> is the port that the embedded AWS actually listens on. This can differ from
+    /// the configured port, for example if that port was in use at startup.
     /// </summary>
     public static QuorumSettings Locate(QuorumSettings settings) =>
         settings.Cloud == CloudKind.Local && PortInUse(settings) is { } port ? settings with { LocalPort = port } : settings;
 
     /// <summary>
-    /// Returns the settings with the port of this folder's embedded AWS. If none is running, chooses a free port and saves it.
+    /// Returns a copy of the settings in which <c>LocalPort</c> is the port of this profile's running embedded AWS. If none is running, it
+    /// chooses a free port and saves the choice for later runs.
     /// </summary>
     public static async Task<QuorumSettings> OnFreePortAsync(QuorumSettings settings, IClock clock, CancellationToken cancellation)
     {
@@ -65,8 +66,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 
     private int Port => settings.LocalPort;
 
-    // The embedded AWS writes its process id and port to a file when it starts listening, and deletes the file when it exits. The folder's
-    // lock is also checked, because a command in a container cannot see the process.
+    // While the embedded AWS is listening, its pid file contains its process id and port. The file is trusted if that process is alive, or
+    // if the state folder is locked. The lock check is for builds in a container, which cannot see the host's processes.
     private static int? PortInUse(QuorumSettings settings)
     {
         var file = Path.Combine(settings.LocalFolder, "pid");
@@ -99,7 +100,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);
 
-        // An existing cluster keeps its kind of nodes (containers or simulated), even if "auto" would now choose the other kind.
+        // When the embedded AWS is restarted, keep its kind of nodes (containers or simulated) instead of detecting Docker again.
         using var process = Start(programFile, running?.Runtime ?? settings.LocalRuntime);
         await foreach (var _ in new Wait("the embedded AWS to start", StartLimit, Pauses, clock).PollsAsync(cancellation))
         {
@@ -109,7 +110,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             }
             catch (StageException) when (!process.HasExited)
             {
-                // On a busy machine, the process accepts connections some time before it can respond.
+                // Keep waiting. On a busy machine, the embedded AWS accepts connections some time before it can respond.
             }
 
             if (process.HasExited) break;
@@ -126,7 +127,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         throw new StageException(exitMessage, RemedyFor(process.ExitCode));
     }
 
-    // The advice depends on the exit code. The process's own error message already names the file, folder or port.
+    // Returns the advice for an embedded AWS that exited during startup.
     private Remedy RemedyFor(int exitCode)
     {
         if (exitCode == DamagedCode) return $"run again to reset the damaged part of the state and keep everything else: {Advice.Again}";
@@ -136,19 +137,22 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>
-    /// Stops the process and waits for it to exit. Returns false if none was running. With <paramref name="forget"/>, also deletes its
-    /// state and volumes.
+    /// Stops the embedded AWS and waits for it to exit. Returns false if it was not running. With <paramref name="forget"/>, also deletes
+    /// its state and volumes.
     /// </summary>
     public async Task<bool> StopAsync(bool forget, CancellationToken cancellation)
     {
         var running = await FindAsync(cancellation);
-        // If the state folder was moved, do not ask the process to delete it. The process would delete whatever is now at the old path.
+        // If the state folder was moved, the embedded AWS knows only the old path. Do not ask it to delete its state, because it would
+        // delete whatever is now at that path.
         if (running is not null) await ShutDownAsync(running, forget && _folder.IsAt(running.Folder), cancellation);
         if (forget) await _folder.DeleteAsync(cancellation);
         return running is not null;
     }
 
-    /// <summary>Stops leftover processes whose checkout was deleted or moved, because they conflict with this checkout's process.</summary>
+    /// <summary>
+    /// Stops embedded AWS processes that a deleted or moved checkout left running, because they still occupy the nodes' addresses.
+    /// </summary>
     public async Task EndOrphansAsync(CancellationToken cancellation)
     {
         foreach (var pid in _folder.Orphans())
@@ -160,7 +164,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     }
 
     /// <summary>
-    /// Returns whether the process must be replaced, because it runs another version or the checkout was moved after it started.
+    /// Returns whether the embedded AWS needs a restart, because its code has changed or the checkout has moved since it started.
     /// </summary>
     public bool IsOutdated(LocalCloudHealth running, string? programFile = null) =>
         !_folder.IsAt(running.Folder) || LocalCloudProgram.Differs(programFile ?? LocalCloudProgram.Location, running);
@@ -176,7 +180,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         }
         catch (HttpRequestException silent) when (silent.StatusCode is null)
         {
-            // The process is already shutting down.
+            // The embedded AWS is already shutting down.
         }
 
         await UntilExitedAsync(running.Pid, cancellation);
@@ -189,7 +193,8 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             throw new StageException($"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
     }
 
-    // A process that holds the folder's lock but does not respond is starting or shutting down, so wait for it.
+    // If the embedded AWS has locked its state folder but does not respond, it is starting or shutting down. Wait until it responds or
+    // exits.
     private async Task<LocalCloudHealth?> FindSettledAsync(CancellationToken cancellation)
     {
         LocalCloudHealth? running = null;
@@ -236,7 +241,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         }
     }
 
-    // The server must outlive this build and must not receive its Ctrl+C.
+    // The embedded AWS must keep running after this build exits or is stopped with Ctrl+C.
     private Process Start(string programFile, string runtime)
     {
         string[] command =
@@ -256,9 +261,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
-        // The process outlives this run, so it must not inherit secrets that it does not need.
+        // The embedded AWS outlives this run, so it must not inherit secrets that it does not need.
         SecretVariables.RemoveFrom(start.Environment);
-        // The process has a different working directory, so it needs absolute paths to find the same Docker engine.
+        // Make the paths in Docker's environment variables absolute, because the embedded AWS has a different working directory.
         foreach (var name in (string[])["DOCKER_CONFIG", "DOCKER_CERT_PATH"])
             if (Environment.GetEnvironmentVariable(name) is [_, ..] path) start.Environment[name] = Path.GetFullPath(path);
         // Skip the system's CA certificates, which OpenSSL is slow to load. Simulated nodes trust only the cluster's CA.

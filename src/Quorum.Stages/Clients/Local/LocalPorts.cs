@@ -53,8 +53,8 @@ internal sealed class LocalPorts(QuorumSettings settings)
 
         if (OperatingSystem.IsLinux()) return true;
 
-        // On macOS and Windows, binding to 127.0.0.1 succeeds even if another program listens on that port on all addresses. The embedded
-        // AWS would then intercept that program's local traffic.
+        // On macOS and Windows, a successful bind to 127.0.0.1 does not prove that the port is free. Another program may be listening on
+        // 0.0.0.0, and the embedded AWS would take over that program's local connections.
         var listeners = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners();
         return listeners.All(listener => listener.Port != port);
     }

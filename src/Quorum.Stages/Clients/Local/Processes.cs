@@ -10,15 +10,15 @@ internal static class Processes
     private const string Namespace = "/proc/self/ns/pid";
 
     /// <summary>
-    /// Identifies the scope in which this process's id is valid: the machine name, boot id and PID namespace. The machine name alone is not
-    /// unique. Without a boot id or PID namespace, a random value is used, which matches no other process.
+    /// The machine name, boot id and PID namespace of this process. A recorded process id can be checked only if all three match. On
+    /// systems without a boot id or PID namespace, a random value replaces them, so that nothing matches by mistake.
     /// </summary>
     public static string Place { get; } = FindPlace();
 
     /// <summary>Returns true only if the process has certainly exited.</summary>
     public static bool HasExited(string place, int id) => place == Place && !IsAlive(id);
 
-    /// <param name="id">The id of a process that ran in this <see cref="Place"/>.</param>
+    /// <param name="id">A process id from this machine's current boot and PID namespace.</param>
     public static bool IsAlive(int id)
     {
         try

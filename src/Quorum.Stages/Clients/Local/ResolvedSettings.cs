@@ -5,8 +5,8 @@ using Quorum.Settings;
 namespace Quorum.Clients.Local;
 
 /// <summary>
-/// Fills in the settings that only the running embedded AWS knows. All commands use this class, so that they generate the same task
-/// definitions for a cluster.
+/// Completes a profile's settings with values that the embedded AWS reports, such as the base image and the Docker platform. All commands
+/// use this class, so that they generate identical task definitions.
 /// </summary>
 internal static class ResolvedSettings
 {

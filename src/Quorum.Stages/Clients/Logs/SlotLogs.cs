@@ -16,7 +16,8 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
 {
     private const int MaxPages = 50, TailLines = 200, MostSearchedPages = 500;
     /// <summary>
-    /// The time windows to search for the latest lines. Short windows come first, because CloudWatch only searches forward in time.
+    /// How far back to search for the latest log lines. The shortest period is tried first, because CloudWatch returns the oldest lines
+    /// first and the entire period must be read.
     /// </summary>
     private static readonly TimeSpan[] Windows = [TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), TimeSpan.FromHours(1)];
 

@@ -76,7 +76,10 @@ internal sealed record Product(
         ["t4g"] = 0.0672m,
     };
 
-    /// <summary>Identifies the product in the price cache. The usage type is not enough, because both load balancers share one.</summary>
+    /// <summary>
+    /// Identifies the product in the price cache. The key includes the filters, because Network and Application Load Balancers have the
+    /// same usage type.
+    /// </summary>
     public string CacheKey => $"{Usage};{Filters}";
 
     /// <summary>Returns the product for an on-demand Linux instance.</summary>

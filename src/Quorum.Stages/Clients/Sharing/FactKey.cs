@@ -31,7 +31,8 @@ internal enum Topic
 internal sealed record FactKey(Topic Topic, object Key, string? Parameter = null)
 {
     /// <summary>
-    /// True if the result is cached even while other reads bypass the cache. Only successful results are cached this way.
+    /// True for node addresses and the Pulumi state. These stay cached between polls, even when caching is turned off for all other values.
+    /// A failure to read them is not cached.
     /// </summary>
     public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
 }

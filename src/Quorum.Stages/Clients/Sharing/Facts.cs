@@ -14,7 +14,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     private int _suspensions;
 
     /// <summary>
-    /// Enables the cache. The runner sets this only while a Quorum command runs, so a team's own code always reads fresh values.
+    /// Whether the cache is enabled. It is enabled only during Quorum's built-in commands, so that custom build code reads fresh values.
     /// </summary>
     public bool AreShared { get; set; }
 
@@ -68,7 +68,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
         return suspension;
     }
 
-    /// <returns>The cached or in-flight read if there is one, and otherwise the caller's task.</returns>
+    /// <summary>Returns the cached task for this key. If it is missing or has expired, caches and returns the given task.</summary>
     private Task<T> Claim<T>(FactKey question, Task<T> own)
     {
         lock (_known)

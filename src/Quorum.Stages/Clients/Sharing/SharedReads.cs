@@ -36,8 +36,8 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         GetParametersRequest get when !get.Names.Exists(IsTheLock) => new(Topic.Parameter, Describe(request), CommonStart(get.Names)),
         GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
 
-        // These are never cached. SSM commands and sessions change state by themselves, and an ECR token is requested to replace an expired
-        // one.
+        // The status of an SSM command or session is not cached, because it can change at any time. ECR tokens are not cached, because a
+        // caller that requests one needs a new token.
         Amazon.SimpleSystemsManagement.AmazonSimpleSystemsManagementRequest or Amazon.ECR.Model.GetAuthorizationTokenRequest => null,
         _ => AwsChanges.OnlyReads(request) ? new(Topic.Resource, Describe(request)) : null,
     };

@@ -16,13 +16,13 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
     public DeployedCheckout ToFinish(DeployedCommit unfinished)
     {
-        // An unfinished command records only its commit id. Prefer the entry for that commit in the nodes' or the stack's deployment
-        // record, which also shows whether uncommitted edits were deployed.
+        // The interrupted command saved only its commit id. Look that commit up in the deployed state of the nodes and the stack, to find
+        // out whether uncommitted edits were deployed with it.
         var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
         var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
-        // A deployment with command-line options is recorded like one with uncommitted edits. The advice repeats those options, so the
-        // checkout that started the deployment can finish it even if that checkout has no uncommitted files.
+        // If this checkout started the deployment, recommend its current commit even if it has no uncommitted edits now. A deployment is
+        // also marked as edited when it only used command-line options, and the suggested command repeats those options.
         var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
         return new(commit, commit) { Here = Here };
     }
@@ -37,8 +37,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
         var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(basePart, stack, "infra");
 
-        // The stack sets the nodes' heap and roles, so a stack change may be why a roll failed. In that case, deploying an older commit on
-        // the current stack could fail again.
+        // A failed roll may have been caused by a change to the Pulumi stack, which sets the nodes' heap and roles. Do not recommend an
+        // older commit while that stack change is still deployed, because the roll could fail again.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
         var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(basePart, definitions, "cluster");
 
@@ -60,8 +60,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var head = _checkout.Head();
         if (head is null || _checkout.IsReachable(source.Id) || source.Id == Here) return source.Id;
 
-        // If this clone lacks a commit of the main branch, assume that the user can still fetch it. Only a workflow with a full clone can
-        // be sure that the commit no longer exists.
+        // A commit of the main branch that is missing from this clone has probably not been fetched yet, so it is still recommended. The
+        // exception is a CI job with a full clone: there, a missing commit no longer exists.
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
@@ -69,8 +69,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Returns the commit to check out for a deployment that included uncommitted edits. This is the deployed commit if this checkout still
-    /// has the edits, and otherwise a later commit that adds exactly these edits.
+    /// Returns the commit that reproduces a deployment of commit X plus uncommitted edits. Returns X if the edits are still uncommitted in
+    /// this checkout. Otherwise returns the later commit in which exactly these edits were committed, or null.
     /// </summary>
     private string? WithItsEdits(DeployedCommit source)
     {
@@ -83,8 +83,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
     /// <summary>
-    /// Returns whether <paramref name="other"/> may have been deployed with changes to the folder that the commit of
-    /// <paramref name="basePart"/> lacks.
+    /// Returns whether redeploying the commit of <paramref name="basePart"/> could revert deployed changes to a folder. For example, the
+    /// nodes' commit may lack a change to infra/ that the stack (<paramref name="other"/>) already has.
     /// </summary>
     private bool Lacks(DeployedPart basePart, DeployedPart? other, string folder)
     {
@@ -94,8 +94,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Returns the hash of the stack options in the checkout that deployed a part of the cluster. Quorum records this hash only for the
-    /// nodes, so the result is null unless the part was deployed from the same commit and edits as the nodes.
+    /// Returns the hash of the profile's infrastructure settings at the time when the nodes were deployed. Returns null if the given part
+    /// of the cluster, such as the stack, was deployed from a different commit or with different edits than the nodes.
     /// </summary>
     private string? OptionsOf(DeployedPart basePart) =>
         deployed.Nodes is { } nodes && AreOfOneSource(basePart, nodes) ? nodes.OnStack : null;
@@ -104,8 +104,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         (one.Commit?.Id, one.Commit?.EditedIn, one.Commit?.Edits) == (other.Commit?.Id, other.Commit?.EditedIn, other.Commit?.Edits);
 
     /// <summary>
-    /// Returns the Quorum release that deployed a part of the cluster. Returns null if the part has no content hash, which means that a
-    /// release before 1.3.0 deployed it and left the recorded release number out of date.
+    /// Returns the Quorum release that deployed a part of the cluster, such as its nodes. Returns null if that release was older than
+    /// 1.3.0. Such releases recorded neither their number nor a content hash.
     /// </summary>
     private static string? ReleaseOf(DeployedPart part) => part.Content is null ? null : part.Release;
 }

@@ -24,13 +24,15 @@ internal sealed record DeployedPart(string? Content = null, string? From = null,
     /// <summary>The id of the roll that deployed this configuration. Set only for the nodes.</summary>
     public string? Roll { get; init; }
 
-    /// <summary>The hash of the stack options in the checkout that deployed the nodes. Set only for the nodes.</summary>
+    /// <summary>
+    /// The hash of the profile's infrastructure settings at the time when the nodes were deployed. Null for other parts of the cluster.
+    /// </summary>
     public string? OnStack { get; init; }
 }
 
 /// <summary>
-/// The deployed state of each part of a cluster. The parts are tracked separately, because a single stage, a halted roll or a rollback
-/// changes only some of them.
+/// The deployed state of a cluster's stack, nodes, <c>cluster/</c> folder and Kibana. They are tracked separately, because a run may change
+/// only some of them, for example when a roll halts.
 /// </summary>
 internal sealed record Deployed
 {

@@ -16,16 +16,16 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     private const int ShortestId = 40;
 
     /// <summary>
-    /// Command-line options that only affect how a run verifies the cluster. Using them does not mark a deployment as differing from its
-    /// commit.
+    /// Command-line options that only control checks and do not change what is deployed. A deployment that uses them still counts as an
+    /// exact deployment of its commit.
     /// </summary>
     private static readonly string[] OptionsOfChecks = ["--write-probe", "--write-proof"];
 
     public string Id => Commit.Id;
 
     /// <summary>
-    /// The previously deployed commit, if this deployment went back to an older commit. It is kept so that a checkout of any commit between
-    /// the two is still recognized as outdated.
+    /// The newer commit that was deployed before, if this deployment went back in history. For example, take commits A, B and C. If C is
+    /// deployed and then A, this value is C, so Quorum can still tell that a checkout of B is outdated.
     /// </summary>
     public DatedCommit? WentBackFrom { get; init; }
 
@@ -45,8 +45,8 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     /// </summary>
     public string? Edits { get; init; }
 
-    /// <summary>Returns the record for a deployment from this checkout.</summary>
-    /// <param name="before">The record of the previous deployment.</param>
+    /// <summary>Describes this checkout's commit and uncommitted edits, to be stored as the source of a deployment.</summary>
+    /// <param name="before">The source of the previous deployment.</param>
     /// <returns>Null if the folder is not a git repository or has no commit.</returns>
     public static DeployedCommit? Of(string root, MainBranch main, DeployedCommit? before = null)
     {
@@ -109,8 +109,8 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         long.TryParse(word, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) ? seconds : null;
 
     /// <summary>
-    /// Identifies a checkout by machine and path. The value is hashed because a path can contain a person's name, and read-only roles can
-    /// see the record.
+    /// Identifies a checkout by a hash of its machine name and path. The path itself may contain a person's name, so it is not stored in
+    /// SSM, where read-only roles could see it.
     /// </summary>
     private static string PlaceOf(string root) => ShortHash.Of($"{Environment.MachineName} {Path.GetFullPath(root)}");
 }

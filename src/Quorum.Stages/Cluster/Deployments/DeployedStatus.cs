@@ -11,7 +11,7 @@ namespace Quorum.Cluster.Deployments;
 /// <param name="Text">The description that is printed after the label "deployed".</param>
 internal sealed record DeployedStatus(string? Commit, string Text)
 {
-    /// <summary>The label of this information in a command's outcome.</summary>
+    /// <summary>The label of the output line that shows the deployed commit.</summary>
     public const string Fact = "deployed";
 
     /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
@@ -20,7 +20,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     /// <inheritdoc cref="Deployed.StandingRollback"/>
     public string? Rollback { get; private init; }
 
-    /// <returns>Null when neither a commit nor a rollback is recorded, and when the record cannot be read.</returns>
+    /// <returns>Null if SSM records neither a deployed commit nor a rollback, or if SSM cannot be read.</returns>
     public static async Task<DeployedStatus?> ReadAsync(StageContext context, CancellationToken cancellation)
     {
         var deployed = await context.ReadDeployedOrEmptyAsync(cancellation);
@@ -45,8 +45,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (unfinished is not null) facts[0] += ", only partly deployed";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
-        // While a rollback is in effect, recommend the commit that the cluster/ folder was deployed from. Even if that commit contains the
-        // rolled-back change, Deploy skips the nodes, so the rollback is not undone.
+        // After a rollback, recommend redeploying the commit that the cluster/ folder was last deployed from. This is safe even if that
+        // commit contains the faulty change, because Deploy does not apply a rolled-back change to the nodes again.
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);

@@ -45,8 +45,11 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         return await WithHistoryAsync(await ReadAsync(cancellation), cancellation);
     }
 
-    /// <param name="isDone">False before the stack update, and true after it. The stack is also recorded beforehand because an update that
-    /// fails may already have applied some changes, such as a longer retention period.</param>
+    /// <summary>
+    /// Records the commit and settings that the stack is deployed from. It is called both before and after the Pulumi update, because even
+    /// a failed update may apply some changes.
+    /// </summary>
+    /// <param name="isDone">False before the update, and true after it.</param>
     public Task NoteStackAsync(Manifest manifest, bool isDone, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -59,8 +62,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Stack);
 
     /// <summary>
-    /// Records that this checkout deploys <c>cluster/</c>. Call this before applying anything. If the run then revokes access and is
-    /// interrupted, an older checkout is still recognized as outdated, and cannot grant that access again.
+    /// Records the commit that <c>cluster/</c> is deployed from. Call this before applying the folder. Otherwise an interrupted run could
+    /// remove a user without recording its commit, and an outdated checkout could then add the user back unnoticed.
     /// </summary>
     public Task NoteDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation) => ChangeAsync(
         now =>
@@ -72,9 +75,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         cancellation,
         next => next.Definitions);
 
-    /// <inheritdoc cref="NoteDefinitionsAsync"/>
-    /// <param name="keepsEarlier">True if an interrupted deployment made login changes that this checkout lacks. That deployment's commit
-    /// then stays in the record.</param>
+    /// <summary>Records the commit that the logins in <c>cluster/</c> are deployed from. Call this before changing any login.</summary>
+    /// <param name="keepsEarlier">True to also keep the commit of an earlier, interrupted deployment on record. Use it if that deployment
+    /// changed logins and this checkout lacks those changes.</param>
     public Task NoteLoginsAsync(string content, bool keepsEarlier, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -170,9 +173,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
-        // An older Quorum release ran the last deployment. It deployed everything at once, so its commit applies to the stack, the nodes
-        // and cluster/. The record still has the number of the newer release that deployed before it. Keep that number, so that the next
-        // update knows which release's changes the older release reverted.
+        // The last deployment used an older Quorum release, which records one commit for the stack, the nodes and cluster/ together. It
+        // does not record its own version, so the stored version is that of the newer release used before. Keep the stored version: it
+        // tells the next update which release the cluster was downgraded from.
         DeployedPart? FromOlderRelease(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed
         {

@@ -61,8 +61,10 @@ internal sealed class AwsPace
             }
         }
 
-        /// <param name="slowdowns">How often the rate had been reduced when this attempt was scheduled. The count ensures that the rate is
-        /// reduced only once when AWS throttles several concurrent attempts.</param>
+        /// <summary>
+        /// Adjusts the request rate after an attempt. If AWS throttles several concurrent attempts, the rate is halved only once.
+        /// </summary>
+        /// <param name="slowdowns">The number of times that the rate had been halved when this attempt was scheduled.</param>
         public void Note(bool wasThrottled, int slowdowns)
         {
             lock (_lock)

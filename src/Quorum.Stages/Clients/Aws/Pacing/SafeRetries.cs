@@ -9,8 +9,8 @@ using Quorum.Clients.Changes;
 namespace Quorum.Clients.Aws.Pacing;
 
 /// <summary>
-/// Prevents the SDK from retrying a call that may already have run, unless the call is listed here as idempotent. Turning off the SDK's
-/// retries instead would affect every call of a client, including safe retries after throttling.
+/// Stops the SDK from retrying a non-idempotent call that AWS may already have executed, for example after a timeout. Throttled calls are
+/// still retried, which would not be possible with the SDK's retries turned off.
 /// </summary>
 internal sealed class SafeRetries : PipelineHandler
 {
@@ -25,7 +25,7 @@ internal sealed class SafeRetries : PipelineHandler
         }
         catch (Exception e) when (MustNotRepeat(call, e))
         {
-            // Omit the status code and the inner exception, because the SDK uses them to decide whether to retry.
+            // The new exception has no status code and no inner exception, because either could make the SDK retry the call.
             var operation = call.RequestName[..^"Request".Length];
             throw new AmazonServiceException($"{operation} may or may not have been carried out: {e.Message}")
             {

@@ -10,11 +10,14 @@ public sealed partial class ElasticsearchClient
     /// <summary>True if requests are sent through RunCommand. False until a node has responded.</summary>
     internal bool UsesRunCommand => _transport.Way.IsUsed;
 
-    /// <summary>Runs a job on the bastion. <see cref="UsesRunCommand"/> must be true. The job may be retried.</summary>
-    /// <param name="path">Identifies the job in error messages.</param>
+    /// <summary>
+    /// Runs a script on the bastion that sends several Elasticsearch requests. The script may be retried. <see cref="UsesRunCommand"/> must
+    /// be true.
+    /// </summary>
+    /// <param name="path">Identifies the script in error messages.</param>
     internal Task<T> RunJobAsync<T>(string path, BastionJob job, CancellationToken cancellation) =>
         SendAsync<T>(new(HttpMethod.Get, path) { Job = job, Waits = job.Limit }, cancellation);
 
-    /// <param name="response">A node's response to <see cref="WholeViewPath"/> or <see cref="BriefViewPath"/>.</param>
+    /// <summary>Parses the JSON that a node returns for a request for its local cluster state.</summary>
     internal static LocalView ViewOf(string response) => View(JsonSerializer.Deserialize<WireView>(response, Format)!);
 }

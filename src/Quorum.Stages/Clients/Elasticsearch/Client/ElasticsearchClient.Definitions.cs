@@ -6,7 +6,8 @@ namespace Quorum.Elasticsearch;
 // This part reads and writes templates, policies, pipelines and the like, in Elasticsearch's own JSON.
 public sealed partial class ElasticsearchClient
 {
-    /// <returns>An empty object if there are no definitions, or null if the cluster does not have this API.</returns>
+    /// <summary>Reads the templates, policies or similar objects at an API path, such as <c>/_ilm/policy</c>.</summary>
+    /// <returns>An empty object if there are none, or null if the cluster does not have this API.</returns>
     internal async Task<JsonObject?> DefinitionsAsync(string path, CancellationToken cancellation)
     {
         try
@@ -39,8 +40,8 @@ public sealed partial class ElasticsearchClient
     internal Task SimulateAsync(string api, JsonObject body, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"{api}/_simulate", body, cancellation);
 
-    /// <param name="body">The definition, or null to delete it.</param>
-    /// <returns>Warnings that a definition was stored but has no effect. Only simulated nodes send these warnings.</returns>
+    /// <summary>Stores a definition, such as a template or a policy. A null body deletes the definition.</summary>
+    /// <returns>The warnings that simulated nodes send when they store a definition but do not act on it.</returns>
     internal async Task<IReadOnlyList<string>> DefineAsync(
         string path, JsonObject? body, CancellationToken cancellation)
     {

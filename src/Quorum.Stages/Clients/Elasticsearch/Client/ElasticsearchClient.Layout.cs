@@ -67,8 +67,8 @@ public sealed partial class ElasticsearchClient
             var (latest, queried) = await GetWithNodeAsync<WireState>("/_cluster/state/version", cancellation);
             if (latest.StateUuid == known.StateUuid) return (known, queried);
 
-            // Try the node's local cluster state first. Otherwise the master has to send the node the complete state, including all
-            // mappings, because filter_path is applied only by the responding node.
+            // Try local=true first, to spare the master. Without it, the master sends the complete cluster state, including all mappings,
+            // to the queried node, which only then applies filter_path.
             var local = await GetAsync<WireState>($"{LayoutPath}&local=true", cancellation);
             var isUpToDate = local.MasterNode is not null
                 && local.ClusterUuid == latest.ClusterUuid

@@ -46,7 +46,8 @@ public sealed partial class ElasticsearchClient
         failure.Call == "POST /_search/scroll"
         && (failure.Status == HttpStatusCode.NotFound || failure.Type == ElasticsearchException.TypePartial);
 
-    /// <returns>All documents if the sample already contains them, and otherwise the page size to use.</returns>
+    /// <summary>Reads the first few documents, and chooses a page size based on how large they are.</summary>
+    /// <returns>The page size. If there are no further documents, the result also contains the documents that were read.</returns>
     private async Task<(FoundDocument[]? All, int Size)> SampleAsync(DocumentQuery query, CancellationToken cancellation)
     {
         try

@@ -1,11 +1,11 @@
 namespace Quorum.Elasticsearch;
 
-// This part reads the master's pending tasks, as far as the privileges of Quorum's users allow.
+// This part reads the master's task queue for users who may not call the pending tasks API.
 public sealed partial class ElasticsearchClient
 {
     /// <summary>
-    /// Derives the oldest pending task from the cluster health. The pending tasks API is not used, because its privilege also allows
-    /// listing running tasks, which can expose documents.
+    /// Reads the age of the oldest pending task from the cluster health. This is a fallback for users who may not call the pending tasks
+    /// API. Quorum withholds that privilege because it also allows listing running tasks, which can expose documents.
     /// </summary>
     /// <returns>The task that has waited longest, or an empty list if no task is pending.</returns>
     internal async Task<IReadOnlyList<PendingTask>> OldestPendingTaskAsync(CancellationToken cancellation)

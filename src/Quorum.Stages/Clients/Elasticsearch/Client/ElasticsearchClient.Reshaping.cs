@@ -11,8 +11,8 @@ public sealed partial class ElasticsearchClient
     private const string VotingExclusions = "/_cluster/voting_config_exclusions";
 
     /// <summary>
-    /// The timeout of a voting exclusion request. It is short because the caller must keep renewing its lock. The exclusion remains in
-    /// effect after a timeout.
+    /// The timeout of a voting exclusion request. It is short so that the request does not delay the renewal of Quorum's lock on the
+    /// cluster. Elasticsearch keeps the exclusion even if the request times out.
     /// </summary>
     private static readonly TimeSpan ExclusionWait = TimeSpan.FromSeconds(5);
 

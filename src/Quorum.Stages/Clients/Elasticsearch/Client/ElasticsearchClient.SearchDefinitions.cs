@@ -8,7 +8,7 @@ public sealed partial class ElasticsearchClient
     /// <summary>The paging limit of the synonyms API. Elasticsearch rejects a request for sets or rules beyond this position.</summary>
     internal const int MaxSynonyms = 10_000;
 
-    /// <returns>Null before Elasticsearch 8.10. A set without rules may be left out.</returns>
+    /// <returns>The names of the synonym sets, or null before Elasticsearch 8.10. Empty synonym sets may be missing.</returns>
     internal async Task<IReadOnlyList<string>?> SynonymSetNamesAsync(CancellationToken cancellation)
     {
         var response = await DefinitionsAsync($"/_synonyms?size={MaxSynonyms}", cancellation);

@@ -48,8 +48,8 @@ public sealed partial class ElasticsearchClient
         store?["allocation_id"] is not null && store["store_exception"] is null;
 
     /// <summary>
-    /// Returns the path of a reroute request. The filter drops the complete cluster state that versions before 9 include in the response.
-    /// Version 8 also gets <c>metric=none</c>, which avoids a deprecation warning.
+    /// Returns the path of a reroute request. It has a <c>filter_path</c>, because versions before 9 would otherwise return the entire
+    /// cluster state. For version 8, it also has <c>metric=none</c> to avoid a deprecation warning.
     /// </summary>
     private async Task<string> ReroutePathAsync(CancellationToken cancellation)
     {
@@ -75,11 +75,11 @@ public sealed partial class ElasticsearchClient
         return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}/_settings", withoutBlock, cancellation);
     }
 
-    /// <summary>Sends the request without waiting for the index's shards to start, because a lost shard would never start.</summary>
+    /// <summary>Opens the index without waiting for its shards to start, because a lost shard would never start.</summary>
     internal Task OpenIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_open?wait_for_active_shards=0", null, cancellation);
 
-    /// <inheritdoc cref="OpenIndexAsync"/>
+    /// <summary>Closes the index without waiting for active shards, because a lost shard would never become active.</summary>
     internal Task CloseIndexAsync(string index, CancellationToken cancellation) =>
         ChangeAsync(HttpMethod.Post, $"/{Escape(index)}/_close?wait_for_active_shards=0", null, cancellation, BulkTime);
 

@@ -37,8 +37,8 @@ public sealed partial class ElasticsearchClient
         NewestFirstAsync<WireSnapshot>(repository, names, withIndices: false, cancellation).Select(each => InfoOf(repository, each));
 
     /// <summary>
-    /// Lists the snapshots that started since the given time, newest first and without their indices. This is cheaper than paging, because
-    /// Elasticsearch reads every snapshot in the repository to build even a small page.
+    /// Lists the snapshots that started since the given time, newest first and without their indices. It sends a single request instead of
+    /// paging, because Elasticsearch would read every snapshot in the repository again for each page.
     /// </summary>
     internal async Task<List<SnapshotInfo>> SnapshotHeadsSinceAsync(string repository, DateTimeOffset since, CancellationToken cancellation)
     {
