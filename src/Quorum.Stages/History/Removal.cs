@@ -39,7 +39,7 @@ internal sealed record Removal(string Verb, string Name = "")
         new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
 
     /// <summary>
-    /// Formats the removals, one line for each action, such as "disable user shop and user support". An item that is listed under a
+    /// Formats the removals, one line for each action, such as "disable user shop, user support". An item that is listed under a
     /// specific action is not listed again under "undo a deployed change".
     /// </summary>
     public static List<string> Lines(IEnumerable<Removal> removals) =>
