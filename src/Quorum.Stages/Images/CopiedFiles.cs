@@ -15,8 +15,8 @@ internal static partial class CopiedFiles
     public static BuildContext Select(
         ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
-        // Keep all files if the build context has a symbolic link, because a COPY step could reach any file through the link. For Kibana,
-        // keep all files only if a step copies the link, because its Dockerfile may have no COPY step at all.
+        // A COPY step could reach any file through a symbolic link, so keep all files if the build context has a link. In Kibana's build
+        // context, links that no step copies are disregarded.
         var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
         if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 
@@ -82,7 +82,8 @@ internal static partial class CopiedFiles
         return !isReadForNodes && !NotForTheImage().IsMatch(path);
     }
 
-    // The pattern * in .dockerignore may exclude files by accident, so the excluded files are reported too.
+    // If .dockerignore excludes everything with *, a user may forget to add an exception for a new file. In that case, return the folder's
+    // top-level names, so that the caller can report any that are missing from the image.
     private static IEnumerable<string> IgnoredWholesale(string folder)
     {
         var ignoresEverything = DockerIgnore.Read(folder).Ignores("any file");

@@ -6,7 +6,7 @@ namespace Quorum.Images;
 /// <summary>One Dockerfile instruction, with its continuation lines joined. Line numbers start at 1.</summary>
 internal sealed partial record Instruction(int Line, int LastLine, string Text)
 {
-    /// <summary>The paths that COPY or ADD takes from the context, written as words or as a JSON array.</summary>
+    /// <summary>The source paths of a COPY or ADD instruction, relative to the build context. URLs are omitted.</summary>
     public IEnumerable<string> Sources =>
         Paths.SkipLast(1).Where(source => !source.Contains("://", StringComparison.Ordinal));
 
@@ -64,7 +64,7 @@ internal sealed partial record Instruction(int Line, int LastLine, string Text)
     private static partial Regex Word();
 }
 
-/// <summary>A Dockerfile as the engine's classic builder reads it.</summary>
+/// <summary>A Dockerfile, parsed by the rules of Docker's classic builder (not BuildKit).</summary>
 internal sealed partial class Dockerfile(string text)
 {
     public const string PluginTool = "elasticsearch-plugin";
@@ -139,8 +139,8 @@ internal sealed partial class Dockerfile(string text)
     }
 
     /// <summary>
-    /// Returns the Dockerfile with a plugin installation step added after the last FROM. No step is added if there are no plugins, because
-    /// any RUN step requires an emulator in a cross-platform build.
+    /// Returns the Dockerfile's text with a RUN step that installs the plugins, inserted after the last FROM. Without plugins the text is
+    /// unchanged, because even an empty RUN step would need an emulator to build for another CPU architecture.
     /// </summary>
     /// <param name="before">The steps that copy the plugins' files into the image.</param>
     public string Installing(IEnumerable<string> plugins, IEnumerable<string> before)
@@ -156,7 +156,7 @@ internal sealed partial class Dockerfile(string text)
         return WithFirstSteps([.. before, step]);
     }
 
-    /// <summary>Returns the text with these steps right after the last FROM.</summary>
+    /// <summary>Returns the Dockerfile's text with the given steps inserted directly after the last FROM.</summary>
     public string WithFirstSteps(IEnumerable<string> steps)
     {
         var lastFrom = Instructions.Last(each => each.Is("FROM"));

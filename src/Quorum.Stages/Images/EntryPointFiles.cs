@@ -9,7 +9,10 @@ public static class EntryPointFiles
 {
     public const string Script = "quorum-entrypoint.sh";
 
-    /// <summary>Each file's name, with the SHA-256 of the copy that Quorum's first release put into teams' repositories.</summary>
+    /// <summary>
+    /// The name of each entry point file, and its SHA-256 in Quorum's first release. That release copied the files into each team's
+    /// repository, and the hash shows whether a team has edited its copy.
+    /// </summary>
     private static readonly (string Name, string Released)[] Files =
     [
         (Script, "29e14f5ecced61e251505a88578b9ee4d3a144d0f2a27f95d464fafdfdd44c62"),

@@ -15,7 +15,9 @@ internal static class ImageExtensions
 
     extension(CommandRun run)
     {
-        /// <summary>The image that this run would build. The stages' previews share it, so its folder is read only once.</summary>
+        /// <summary>
+        /// The Elasticsearch image to build. All stages share this object, so the image's source folder is read only once.
+        /// </summary>
         public PlannedImage Image => run.Results.Image ??= new(run.Context);
     }
 

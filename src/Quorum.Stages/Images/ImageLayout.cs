@@ -43,11 +43,12 @@ internal sealed class ImageLayout
     }
 
     /// <summary>
-    /// Maps each file of the context to the names by which a node reads it, such as <c>config/elasticsearch.yml</c>.
+    /// Maps a file's path in the build context to the paths that the file has in the image's <c>config/</c> folder. For example, a COPY
+    /// step may turn <c>prod.yml</c> into <c>config/elasticsearch.yml</c>.
     /// </summary>
     public ILookup<string, string> ConfigNames => field ??= FindConfigNames();
 
-    /// <summary>Returns the files that the image has under this name, in any folder.</summary>
+    /// <summary>Returns all files that are copied into the image with the given file name, in any folder.</summary>
     public IEnumerable<ContextEntry> Named(string name) =>
         _inImage.Where(each => Path.GetFileName(each.Key) == name).Select(each => each.Value);
 

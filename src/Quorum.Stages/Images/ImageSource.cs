@@ -108,7 +108,8 @@ public sealed partial record ImageSource(
 
     internal static string DockerfileText(BuildContext context, Findings findings)
     {
-        // The engine accepts Latin-1 in a comment, but it does not accept UTF-16, which has NUL bytes.
+        // Check the Dockerfile's encoding only if it contains NUL bytes, which indicate UTF-16. A strict UTF-8 check would reject Latin-1
+        // comments, which Docker accepts.
         var hasNul = context.Dockerfile.Contains((byte)0);
         var wrongEncoding = hasNul ? TextFile.WrongEncoding(context.Dockerfile) : null;
         if (wrongEncoding is { } wrong)
@@ -155,8 +156,8 @@ public sealed partial record ImageSource(
         return isScript ? entry with { Executable = true, Content = content } : entry;
     }
 
-    // The version in FROM must match ElasticsearchVersion. Otherwise Quorum would treat an upgrade as a configuration change, and might
-    // even roll it back.
+    // The version in FROM must match ElasticsearchVersion, because Quorum detects upgrades from that setting. An upgrade made only in FROM
+    // would look like a configuration change, and Quorum might roll it back, although Elasticsearch cannot be downgraded.
     private static void CheckBase(int line, string baseImage, QuorumSettings settings, Findings findings)
     {
         Remedy remedy = "write ARG BASE_IMAGE and FROM ${BASE_IMAGE}";

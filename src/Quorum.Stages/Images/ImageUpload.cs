@@ -16,7 +16,7 @@ internal sealed class ImageUpload(
     private static readonly TimeSpan ConfirmLimit = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ConfirmPause = TimeSpan.FromSeconds(1);
 
-    /// <param name="done">Receives a short description of each image or index that was pushed.</param>
+    /// <param name="done">Receives a short description of each push, such as "pushed 3 layers".</param>
     public async Task<ImageDetail> RunAsync(List<string> done)
     {
         using var writing = run.Context.Facts.SuspendForAWriter();
@@ -58,7 +58,7 @@ internal sealed class ImageUpload(
         return await pusher.PushAsync(part.Name, uri, part.Tag, run.Progress, run.Cancellation);
     }
 
-    /// <returns>The digest of the index.</returns>
+    /// <returns>The digest of the multi-platform image index.</returns>
     private async Task<string> PushIndexAsync()
     {
         var manifests = new JsonArray();

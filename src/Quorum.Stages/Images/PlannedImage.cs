@@ -18,7 +18,7 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
     {
     }
 
-    /// <summary>The settings for this image. The Elasticsearch and Kibana images have separate settings.</summary>
+    /// <summary>Quorum's settings for building this image. For Kibana, they specify Kibana's image folder and base image.</summary>
     public QuorumSettings Settings => settings;
 
     /// <summary>The image's folder, read once.</summary>
@@ -91,8 +91,8 @@ internal sealed class PlannedImage(StageContext context, QuorumSettings settings
         var baseDigest = BaseLock.Read(settings.Root).DigestOf(settings.BaseImage, mustBePinned);
         var arguments = ImageSource.Arguments(settings, baseDigest);
 
-        // Only the embedded AWS needs to look for a Docker engine here: its tag differs between a real build and files that are only packed
-        // for simulated nodes. On real AWS, an unchanged image therefore needs no Docker engine.
+        // With the embedded AWS, the image tag depends on whether a Docker engine is available: without an engine, Quorum creates a
+        // placeholder image for simulated nodes. With real AWS, the tag is computed without contacting Docker.
         var (engine, whyNoEngine) = settings.OnThisMachine
             ? await new EngineFinder().FindAsync(settings, cancellation)
             : (null, null);

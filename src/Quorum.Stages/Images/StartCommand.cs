@@ -84,7 +84,7 @@ internal static class StartCommand
     }
 
     /// <summary>Checks an ENTRYPOINT that does not name Quorum's script, but may run it or be a copy of it.</summary>
-    /// <param name="names">The words of ENTRYPOINT and CMD, without their folders.</param>
+    /// <param name="names">The words of ENTRYPOINT and CMD, with each path reduced to its file name (/bin/tini becomes tini).</param>
     private static void CheckOtherEntryPoint(
         Instruction entry, List<string> names, Dockerfile dockerfile, ImageLayout layout, Findings findings)
     {

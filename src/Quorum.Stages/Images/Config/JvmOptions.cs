@@ -23,7 +23,7 @@ internal sealed partial class JvmOptions(Findings findings)
 
     public static bool LooksLikeOptions(string path) => LikelyPath().IsMatch(path);
 
-    /// <summary>Checks one file. The caller must pass the files in the order of their paths.</summary>
+    /// <summary>Checks one JVM options file. Pass the files sorted by path, because a later file overrides an earlier file.</summary>
     /// <returns>The text with each line trimmed, because the launcher or the JVM would refuse the spaces.</returns>
     public string Read(TextFile file)
     {
@@ -82,8 +82,8 @@ internal sealed partial class JvmOptions(Findings findings)
     }
 
     /// <summary>Reports the options that Java no longer has. Call this after the last file has been read.</summary>
-    /// <param name="major">The major version of Elasticsearch. Before version 8, a custom base image may use a Java version older than
-    /// 17.</param>
+    /// <param name="major">The major version of Elasticsearch. From version 8 on, a removed JVM option is an error. Before version 8 it is
+    /// only a warning, because the base image may have an older Java that still accepts the option.</param>
     public void CheckRemoved(int major)
     {
         if (_ignoresUnknown) return;
@@ -102,10 +102,11 @@ internal sealed partial class JvmOptions(Findings findings)
         var match = Option().Match(text);
         _ignoresUnknown |= text.EndsWith("-XX:+IgnoreUnrecognizedVMOptions", StringComparison.Ordinal);
 
-        // An option for certain Java versions is skipped, because the base image's Java version is not known here.
+        // Do not check an option that applies only to certain Java versions, such as 8-13:-XX:+UseConcMarkSweepGC. Quorum does not know
+        // which Java version the base image has.
         if (match.Groups["bounded"].Success) return;
 
-        // A finding quotes only the first word, because the rest may be a password.
+        // Errors and warnings quote only the option's name, because its value may be a password.
         var start = text.Split(' ', '\t', '=')[0];
         var option = match.Groups["option"].Value;
         if (!match.Success)

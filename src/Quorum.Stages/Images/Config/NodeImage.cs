@@ -2,7 +2,10 @@ using Quorum.Rollout.Observing;
 
 namespace Quorum.Images.Config;
 
-/// <summary>The node attributes and files of the image, which definitions in <c>cluster/</c> may refer to.</summary>
-/// <param name="Files">The files that the image gets from its folder, such as <c>config/analysis/words.txt</c>.</param>
+/// <summary>
+/// The node attributes and configuration files that the Elasticsearch image provides. Quorum validates <c>cluster/</c> against them,
+/// because an index template may refer to a synonyms file, for example.
+/// </summary>
+/// <param name="Files">The configuration files copied into the image, such as <c>config/analysis/words.txt</c>.</param>
 /// <param name="IsFileListComplete">False if the base image or a Dockerfile step may add files that are not listed.</param>
 internal sealed record NodeImage(PlannedAttributes Attributes, IReadOnlySet<string> Files, bool IsFileListComplete);

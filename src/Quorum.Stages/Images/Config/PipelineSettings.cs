@@ -87,8 +87,8 @@ internal static partial class PipelineSettings
         };
     }
 
-    // node.roles in elasticsearch.yml applies only to the master-eligible slots, because the other slots get their roles from their task
-    // definitions. The master-eligible slots also hold data.
+    // If elasticsearch.yml sets node.roles, the list must include the master and data roles. The list applies to the master-eligible slots,
+    // which also hold shards. All other slots get their roles from their task definitions.
     private static Objection AgainstRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();

@@ -130,7 +130,8 @@ internal static partial class PluginList
     [GeneratedRegex(@"\$(ELASTICSEARCH_VERSION\b|\{ELASTICSEARCH_VERSION\})")]
     private static partial Regex VersionReference();
 
-    // A number such as 1.0.0 is the plugin's own version, not Elasticsearch's.
+    // Matches an Elasticsearch version (5.x to 19.x) in a plugin's URL or file name. A lower number, such as 1.0.0, is assumed to be the
+    // plugin's own version.
     [GeneratedRegex(@"(?<![0-9.])([5-9]|1[0-9])\.[0-9]+\.[0-9]+")]
     private static partial Regex Version();
 

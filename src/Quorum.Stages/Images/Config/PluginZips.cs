@@ -13,7 +13,7 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
 
     private readonly List<string> _used = [];
 
-    /// <summary>The files that the image needs, by their paths in the folder.</summary>
+    /// <summary>The plugin zip files to copy into the image, as paths relative to <c>images/elasticsearch</c>.</summary>
     public IReadOnlyList<string> Used => _used;
 
     public IEnumerable<string> CopySteps => _used.Select(path => $"COPY {path} {Place}/{path}");
@@ -47,7 +47,8 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
 
     private static bool IsUrl(string plugin) => plugin.StartsWith(Scheme, StringComparison.Ordinal);
 
-    // A file: URL contains a path on its author's machine, so only the file name is compared.
+    // For a URL such as file:///home/ann/plugin.zip, search the image's folder for plugin.zip. The rest of the path is valid only on the
+    // author's machine.
     private string? Find(string plugin)
     {
         var candidates = files.Keys.OrderBy(path => path.Length);

@@ -13,7 +13,9 @@ internal static partial class ProfilesSettings
 {
     private const string Parameter = nameof(QuorumSettings.ElasticsearchYml);
 
-    /// <summary>Returns the file in the image's folder that this run's settings come from.</summary>
+    /// <summary>
+    /// Returns the path of the current profile's Elasticsearch settings file. The default is <c>config/elasticsearch.yml</c>.
+    /// </summary>
     public static string PathOf(QuorumSettings settings) =>
         string.IsNullOrEmpty(settings.ElasticsearchYml) ? SettingsFile.Path : settings.ElasticsearchYml;
 

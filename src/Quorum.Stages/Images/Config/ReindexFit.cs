@@ -33,7 +33,8 @@ internal static class ReindexFit
         if (FileSystemName.MatchesSimpleExpression(port, AlwaysOpen)) return false;
         if (reindexFrom.Split(':') is not [var openHost, var openPort]) return true;
 
-        // A host name may resolve to the allowed address inside the VPC, so only IP addresses are compared.
+        // Compare the reindex source with the firewall's allowed address only if the source is an IP address. A host name is accepted,
+        // because inside the VPC it may resolve to the allowed address.
         var isAnotherHost = IPAddress.TryParse(host, out _) && host != openHost;
         return isAnotherHost || !FileSystemName.MatchesSimpleExpression(port, openPort);
     }

@@ -25,8 +25,8 @@ internal static partial class SecretSettings
 
     public static bool IsSecure(string name) => KeystoreOnly().IsMatch(name);
 
-    /// <returns>Why the setting cannot be stored in the keystore. Null for a secure setting. Also null for an unknown setting, because it
-    /// may be a plugin's secure setting.</returns>
+    /// <returns>The reason why the setting cannot be stored in the keystore, or null if it can be stored there. An unknown setting is
+    /// allowed, because it may be a plugin's secure setting.</returns>
     public static string? WhyNotForTheKeystore(string name)
     {
         var isKnown = KnownSettings.IsDeclared(name) || name.StartsWith("s3.client.", StringComparison.Ordinal);

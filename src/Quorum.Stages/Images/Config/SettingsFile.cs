@@ -151,7 +151,8 @@ internal sealed partial class SettingsFile
         }
     }
 
-    // Elasticsearch rejects duplicate keys. If a setting appears once in dotted form and once nested, the later value takes effect.
+    // Repeating the same YAML key is an error, as it is in Elasticsearch. Writing a setting once as a.b and once as b nested under a causes
+    // only a warning, because Elasticsearch then uses the later value.
     private void Add(Setting setting, bool sameKey)
     {
         if (_settings.Remove(setting.Name, out var earlier))

@@ -47,7 +47,7 @@ internal sealed partial class SettingsReview(
 
     private void Report(Setting setting, Objection objection, bool isSecret)
     {
-        // The value of a TLS setting is hidden too, because it may be a password or a key.
+        // The message omits the value of a secret. It also omits the value of any TLS setting, which may be a password or a key.
         var hidesValue = isSecret || setting.Name.Contains(".ssl.", StringComparison.Ordinal);
         var subject = hidesValue ? setting.Name : setting.Yaml;
         var problem = $"{subject} {objection.What}";

@@ -5,9 +5,8 @@ using Quorum.Input.Text;
 namespace Quorum.Images.Kibana;
 
 /// <summary>
-/// Finds Kibana settings that would prevent users from logging in. Quorum connects to Kibana over plain HTTP, and its users log in with
-/// passwords. A team with its own HTTPS load balancer declares that in a <c>kibana.yml</c> comment, because Quorum cannot detect it from
-/// the settings.
+/// Finds Kibana settings that would prevent a password login over plain HTTP, which is how Quorum connects users to Kibana. A team with its
+/// own HTTPS load balancer can allow settings that need HTTPS by adding the comment <c># reached by HTTPS</c> to <c>kibana.yml</c>.
 /// </summary>
 internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFile file, Findings findings)
 {
@@ -54,7 +53,7 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
 
     private static List<string> EnabledTypes(List<SettingInForce> given)
     {
-        // In the older syntax, the setting is a list of provider types.
+        // In Kibana's older syntax, xpack.security.authc.providers is a list of provider types, such as [saml, basic].
         if (given is [{ Name: Providers } list]) return [.. list.Value.Split(',')];
 
         var types =

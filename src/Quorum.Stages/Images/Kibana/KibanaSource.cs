@@ -21,7 +21,7 @@ internal static class KibanaSource
 
     private static readonly ImageKind Kind = ImageKind.Kibana;
 
-    /// <param name="settings">The settings for Kibana's image.</param>
+    /// <param name="settings">Quorum's settings, with Kibana's image folder and base image in place of Elasticsearch's.</param>
     /// <exception cref="StageException">Kibana would not start, nobody could log in, a file would be ignored, or a file contains a
     /// secret.</exception>
     public static ImageSource Read(QuorumSettings settings)
@@ -125,7 +125,7 @@ internal static class KibanaSource
         return others.Any(source => Path.GetFileName(source) == File || Path.GetFileName(step.Target) == File);
     }
 
-    /// <param name="names">The names by which Kibana reads the file.</param>
+    /// <param name="names">The file's paths in the image, relative to Kibana's home folder, such as <c>config/node.options</c>.</param>
     private static void CheckFile(ContextEntry entry, IEnumerable<string> names, KibanaSettings review, Findings findings)
     {
         if (entry.Path is File or InConfig or Script) return;
@@ -143,7 +143,7 @@ internal static class KibanaSource
         foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 
-    // config/quorum.yml also counts as a misplaced settings file, because Quorum's entry point would overwrite it.
+    // Kibana would never read a team's config/quorum.yml, because Quorum's entry point overwrites that file at startup.
     private static bool LooksLikeSettings(string name) =>
         name == "config/quorum.yml"
         || (name.StartsWith("config/kibana.", StringComparison.Ordinal)

@@ -31,7 +31,7 @@ internal static class SavedImage
         var endpoint = engine.Client.Options.Endpoint;
         if (endpoint is not { Scheme: "unix" } || !ListensInOurNetwork(endpoint.LocalPath)) return true;
 
-        // If the engine reports a different host name, the local socket only forwards to an engine that runs elsewhere.
+        // If the Docker engine's host name differs from this machine's, the local socket forwards to an engine that runs elsewhere.
         var system = await engine.Client.System.GetSystemInfoAsync(cancellation);
         return system.Name != Dns.GetHostName();
     }
