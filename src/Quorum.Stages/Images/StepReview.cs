@@ -23,7 +23,7 @@ internal static partial class StepReview
         }
     }
 
-    /// <summary>Checks what the steps do to the settings of Elasticsearch.</summary>
+    /// <summary>Checks the Dockerfile for steps that edit elasticsearch.yml or set Elasticsearch settings with ENV.</summary>
     public static void CheckSettings(Dockerfile dockerfile, PlannedNodes nodes, Findings findings)
     {
         foreach (var step in dockerfile.Final) CheckSettingsEdit(step, findings);

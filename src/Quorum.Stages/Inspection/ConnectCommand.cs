@@ -76,7 +76,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         using var forwarded = new ForwardedPort(
             port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
 
-        // The tunnel occupies the requested port, so the proxy uses another free port.
+        // The Session Manager tunnel already listens on the user's port, so the local HTTP proxy needs a different port.
         var reach = cluster.Connections.Reach(login);
         using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
 

@@ -54,8 +54,8 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
                 var answer = new ElasticsearchAnswer($"{request}", node, response.StatusCode, body);
                 if (answer.Status != HttpStatusCode.Unauthorized) return answer;
 
-                // A 401 may only mean that this node has no cluster state yet. Try the next node, and report the 401 only if no node fails
-                // with a connection error.
+                // A node that has no cluster state yet can return 401 even for a correct password, so try the next node. If all nodes fail,
+                // a connection error is reported in preference to the 401.
                 failure ??= login is { IsOurs: false } ? Refused(login, answer) : answer.Error();
             }
             catch (HttpRequestException error) when (!request.Writes || WasNotSent(error))
@@ -74,8 +74,8 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns the error for a rejected login of an application or a person. It does not advise rotating Quorum's own passwords, which
-    /// would not help.
+    /// Returns the error to show when Elasticsearch rejects the password of an application or a person. The usual advice for a 401, to
+    /// rotate the passwords of Quorum's own users, would not help here.
     /// </summary>
     private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
         $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",

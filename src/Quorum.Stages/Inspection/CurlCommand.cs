@@ -24,7 +24,8 @@ internal sealed record CurlCommand(
     public override Effect Effect => IsView ? Effect.Reads : Effect.ChangesCluster;
 
     /// <summary>
-    /// The command is not recorded as unfinished work, because a single request cannot be resumed and its body must not be stored.
+    /// Quorum does not save this command line for resuming after a crash. A single request cannot be resumed, and the request body must not
+    /// be stored.
     /// </summary>
     public override bool IsRecorded => false;
 
@@ -55,7 +56,7 @@ internal sealed record CurlCommand(
 
     private async Task<StageOutcome> WriteAsync(CommandRun run, ProvisionedCluster cluster, ClusterLogin? login)
     {
-        // The advice does not repeat the command line, because it contains the request body, which must not end up in the report.
+        // These errors do not print the full command to rerun. It would include the request body, which must stay out of the run's report.
         if (!run.Settings.Consent.Confirms(Confirm))
         {
             if (Request.IsSearch)

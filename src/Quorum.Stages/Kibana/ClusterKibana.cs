@@ -13,7 +13,7 @@ using Quorum.Stack.Graph;
 
 namespace Quorum.Kibana;
 
-/// <summary>Manages a cluster's Kibana. Kibana is updated after the Elasticsearch nodes, which this class never changes.</summary>
+/// <summary>Deploys and checks a cluster's Kibana after the Elasticsearch nodes are updated. It never changes the nodes.</summary>
 internal sealed class ClusterKibana(StageContext context, ProvisionedCluster cluster)
 {
     private const string Allocation = "cluster.routing.allocation.enable";
@@ -25,8 +25,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     private KibanaAddress Address => new(context.Aws, cluster.Infra, Service, context.Clock);
 
     /// <summary>
-    /// Checks before the roll that Kibana can use the team's secrets and get its first service token. The token is created after the roll,
-    /// and can only be sent through a Session Manager tunnel.
+    /// Checks Kibana's prerequisites before any node restarts. Its secret settings in SSM and its target group must be valid. If Kibana has
+    /// no service token yet and the cluster is reached through SSM, a Session Manager tunnel must be available to create the token.
     /// </summary>
     /// <exception cref="StageException">Kibana needs a token, and there is no tunnel.</exception>
     public async Task RequirePrerequisitesAsync(CancellationToken cancellation)
@@ -208,8 +208,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         }
         catch (StageException error) when (error.InnerException is RefusedPortException)
         {
-            // Assume that the secrets are unchanged. The read-only IAM role of the nightly workflow may not list Kibana's SSM parameters,
-            // because the same API call can also read their values.
+            // If access is denied, assume that the secrets are unchanged. The nightly workflow's read-only IAM role lacks permission to
+            // list Kibana's SSM parameters, because that permission would also let it read the secrets.
             return false;
         }
     }

@@ -33,10 +33,10 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     }
 
     /// <summary>
-    /// Validates the team's own target group before Kibana joins it. Once Kibana has joined, the check is skipped so that it cannot block a
-    /// roll.
+    /// Validates the target group in the <c>kibanaTargetGroup</c> option before Kibana is first attached to it. Later deployments skip the
+    /// check, so that a problem with the target group cannot block a roll of Elasticsearch.
     /// </summary>
-    /// <exception cref="StageException">Kibana could not serve requests in the target group.</exception>
+    /// <exception cref="StageException">The target group is missing, or is configured incorrectly for Kibana.</exception>
     public async Task RequireValidTargetGroupAsync(CancellationToken cancellation)
     {
         if (Outputs.TeamsTargetGroup is not { } group) return;
@@ -54,7 +54,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
     }
 
     /// <summary>
-    /// Checks Kibana's health in the deployed revision's target groups. The stack may already list newer groups, which are ignored.
+    /// Checks Kibana's health in the target groups that it was last deployed with. Target groups added since then are ignored.
     /// </summary>
     /// <returns>Null when every target group reports Kibana's task as healthy.</returns>
     public async Task<string?> TroubleAsync(KibanaState seen, CancellationToken cancellation)
@@ -68,7 +68,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         return null;
     }
 
-    /// <exception cref="StageException">A load balancer does not accept the task.</exception>
+    /// <exception cref="StageException">A load balancer does not report Kibana's task as healthy in time.</exception>
     public async Task WaitAsync(CancellationToken cancellation)
     {
         if (Outputs.TargetGroups is []) return;

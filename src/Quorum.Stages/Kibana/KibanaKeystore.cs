@@ -8,8 +8,8 @@ using Quorum.Secrets;
 namespace Quorum.Kibana;
 
 /// <summary>
-/// The names and versions of the SSM parameters that users store for Kibana: secret settings, and encryption keys that may be copied from
-/// another cluster. The values go directly from SSM into the container.
+/// The names and versions of the SSM parameters that contain Kibana's secret settings and encryption keys. This class does not store the
+/// values, which ECS passes directly from SSM to the container.
 /// </summary>
 internal sealed class KibanaKeystore
 {
@@ -37,7 +37,8 @@ internal sealed class KibanaKeystore
         var folder = $"{names.Path}/{KibanaComponent.Name}";
         var keystore = $"{names.Path}/{ImageKind.Kibana.Keystore}/";
 
-        // Each service token gets a new parameter name, so the versions of tokens need not be tracked.
+        // Ignore the parameter versions of service tokens. A new token has a new SSM parameter name, which already changes the task
+        // definition.
         var stored = await new KeystoreRemovals(store, names).RemainingAsync(folder, cancellation);
         var versions = stored
             .Where(each => !each.Key.StartsWith($"{folder}/tokens/", StringComparison.Ordinal))

@@ -7,8 +7,8 @@ using Quorum.Secrets;
 namespace Quorum.Kibana;
 
 /// <summary>
-/// Manages Kibana's three encryption keys and its service token. A token has the same name in the cluster and in SSM, and names are never
-/// reused. A token that exists in both places is therefore valid, and the next run can clean up after an interrupted run.
+/// Manages Kibana's three encryption keys and its service token. Each token is created in Elasticsearch under a unique name, and then saved
+/// in SSM under that name. If an interrupted run leaves a token in only one of the two places, the next run deletes the token.
 /// </summary>
 /// <param name="superuser">Null when the cluster has security disabled.</param>
 internal sealed class KibanaSecrets(SecretStore store, SecretNames names, ElasticsearchClient? superuser, IClock clock)

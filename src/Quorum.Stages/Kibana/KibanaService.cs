@@ -14,8 +14,8 @@ namespace Quorum.Kibana;
 internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock)
 {
     /// <summary>
-    /// Quorum stops waiting after this many failed tasks. ECS's circuit breaker has the same threshold, but counts failures only during an
-    /// ECS deployment.
+    /// Quorum stops waiting for Kibana after this many tasks have failed. Quorum counts the failures itself, because the ECS circuit
+    /// breaker, which has the same limit, works only while an ECS deployment is in progress.
     /// </summary>
     private const int FailedTasks = 3;
 
@@ -39,11 +39,11 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         () => KibanaState.ReadAsync(_reader, cancellation));
 
     /// <summary>
-    /// Starts a task with the revision, and waits until it is healthy and all old tasks have stopped. An old task keeps serving requests
-    /// until then.
+    /// Deploys a task definition revision of Kibana. Waits until the new task is healthy and all old tasks have stopped. The old task
+    /// serves requests while the new task starts.
     /// </summary>
-    /// <param name="whenHealthy">Runs once the new task is healthy. ECS keeps the old tasks until the load balancers accept the new
-    /// task.</param>
+    /// <param name="whenHealthy">Called when the new task passes its container health check. The load balancer's check may still be
+    /// pending, in which case the old task is still running.</param>
     /// <exception cref="StageException">The new task does not become healthy.</exception>
     public async Task RunAsync(string revision, KibanaOutputs place, CancellationToken cancellation, Func<Task>? whenHealthy = null)
     {
@@ -93,8 +93,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
     }
 
     /// <summary>
-    /// Removes the service from a target group that is about to be deleted, because an ECS deployment never finishes if the old task's
-    /// target group is gone. The revision is unchanged, so the old and new tasks run the same version.
+    /// Detaches Kibana's service from a target group before the group is deleted. If the group were deleted first, the next ECS deployment
+    /// would never finish. Detaching replaces the task, but does not change Kibana's version.
     /// </summary>
     public async Task LeaveAsync(string groupName, CancellationToken cancellation)
     {
@@ -167,7 +167,9 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         }
     }
 
-    /// <summary>Waits until the service has changed and its old tasks have stopped.</summary>
+    /// <summary>
+    /// Waits until ECS has applied an update to Kibana's service and stopped the old tasks. Stops Kibana if the update fails or times out.
+    /// </summary>
     private async Task WaitOrStopAsync(string what, Func<KibanaState, bool> hasChanged, CancellationToken cancellation)
     {
         await foreach (var _ in new Wait(what, StopLimit, Pauses, clock).PollsAsync(cancellation))
@@ -177,8 +179,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
             if (now.HasGivenUp) break;
         }
 
-        // Stop a Kibana that cannot start. Otherwise it would block this deployment, which may contain the fix. Kibana is restarted after
-        // the roll.
+        // ECS could not replace Kibana's task. Scale the service to zero so that Deploy can continue, because Deploy may be bringing the
+        // fix. Kibana is started again after the roll.
         await StopAsync(cancellation);
     }
 

@@ -9,7 +9,7 @@ namespace Quorum.Kibana;
 
 /// <summary>The state of Kibana's ECS service and its tasks.</summary>
 /// <param name="Service">Null when the ECS service does not exist.</param>
-/// <param name="Runs">The task that the service's revision defines; null without a service.</param>
+/// <param name="Runs">The image and configuration in the service's task definition, or null if there is no service.</param>
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
 {

@@ -45,7 +45,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
     public string SecretVersions { get; init; } = "";
 
-    /// <summary>The memory of a registered revision. A new revision takes its memory from the stack outputs instead.</summary>
+    /// <summary>The memory size read from an existing task definition. This value is not used to create new task definitions.</summary>
     public int MemoryGiB { get; private init; }
 
     public string? Url { get; private init; }

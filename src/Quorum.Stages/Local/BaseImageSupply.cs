@@ -18,7 +18,10 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
     public Task<string?> FindKibanaAsync(CancellationToken cancellation) =>
         engine.FirstOfAsync(new[] { settings.OfficialKibanaImage, KibanaToPull }.Distinct(), cancellation);
 
-    /// <summary>Returns why the image must not be pulled. Tests must never contact a real registry, for any version.</summary>
+    /// <summary>
+    /// Returns the reason why Quorum must not pull this image. For example, a Docker engine that is used for tests must not contact remote
+    /// registries.
+    /// </summary>
     /// <returns>Null when the image may be pulled.</returns>
     public async Task<string?> WhyNotPulledAsync(string image, CancellationToken cancellation)
     {

@@ -83,7 +83,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
         if (pulled is null)
             return Pull.Failed(image, "the Docker engine reported no error, but does not have the image after the pull");
 
-        // Podman reports no download, and neither does an engine that already had all layers.
+        // Use the image's size if the pull reported no downloaded bytes. This happens with Podman, and when all layers are cached.
         var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;
         return new(true, $"pulled {image} ({PullMessages.Megabytes(bytes)} MB)");
 

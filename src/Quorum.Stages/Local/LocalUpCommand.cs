@@ -14,7 +14,7 @@ namespace Quorum.Local;
 /// </summary>
 internal sealed record LocalUpCommand : Command
 {
-    /// <summary>The reason why a dry run cannot show any details.</summary>
+    /// <summary>The message that a dry run prints instead of the planned changes when the embedded AWS is not running.</summary>
     public const string NotRunning = "the embedded AWS is not running, so Quorum cannot read what is deployed";
 
     public override Effect Effect => Effect.ChangesThisMachine;
@@ -33,7 +33,8 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>
-    /// Previews without starting anything. If the embedded AWS is running, reads the settings from it as a real run does.
+    /// Performs a dry run, which starts nothing. If the embedded AWS is already running, passes its port and base image to the later
+    /// stages.
     /// </summary>
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
@@ -70,7 +71,7 @@ internal sealed record LocalUpCommand : Command
         ];
         var moved = here.LocalPort == given.LocalPort ? "" : $" (port {given.LocalPort} was in use)";
 
-        // For simulated nodes, omit the reason here, because the summary at the end of the run prints it.
+        // If the nodes are simulated, the summary at the end of the run explains why, so this line does not.
         var nodes = health.Runtime == "simulated" ? "" : $", {health.RuntimeReason}";
         var place = $"{new Uri(here.LocalEndpoint).Authority}{moved}{nodes}";
         var outcome = started
@@ -117,8 +118,9 @@ internal sealed record LocalUpCommand : Command
     }
 
     /// <summary>
-    /// Rejects a second cluster, because an embedded AWS supports only one. If an earlier release of Quorum has already provisioned a
-    /// second cluster over the first, commands for the first cluster are still accepted, because the data belongs to that cluster.
+    /// Fails if the embedded AWS already hosts a cluster with a different name, because it supports only one cluster. Earlier Quorum
+    /// releases allowed a second cluster to be provisioned. In that case the original cluster's name is still accepted, because the stored
+    /// data belongs to the original cluster.
     /// </summary>
     private static async Task RequireNoOtherClusterAsync(QuorumSettings here, CancellationToken cancellation)
     {

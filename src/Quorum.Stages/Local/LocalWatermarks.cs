@@ -6,9 +6,9 @@ using Quorum.Settings;
 namespace Quorum.Local;
 
 /// <summary>
-/// Decides whether the embedded AWS may set absolute disk watermarks on nodes that store their data in a local folder. The decision is made
-/// once, before the first node starts. Elasticsearch rejects a mix of percentages and sizes, so a node configured with sizes does not start
-/// if the cluster state contains a percentage.
+/// Decides whether local nodes get disk watermarks in bytes instead of percentages. They do unless the user sets watermarks in
+/// <c>cluster/</c>. The choice is made once, before the first node starts, because a node with watermarks in bytes cannot start if the
+/// cluster state has a watermark in percent.
 /// </summary>
 internal static class LocalWatermarks
 {
@@ -35,7 +35,7 @@ internal static class LocalWatermarks
         }
         catch (StageException)
         {
-            // BuildImage reports the errors in the cluster folder, and no node starts until they are fixed.
+            // Ignore invalid files in cluster/ here. The BuildImage stage reports them, and no node starts until they are fixed.
             return false;
         }
     }

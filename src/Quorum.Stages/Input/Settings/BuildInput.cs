@@ -34,7 +34,7 @@ public sealed record BuildInput(
 
     public bool IsOn(string name) => Text(name) == "true";
 
-    /// <summary>Adds to each validation problem where its invalid value was set, for example in which parameter file.</summary>
+    /// <summary>Labels each validation error with the source of the invalid value, such as a line in a parameters file.</summary>
     public InputException Located(InputException refusal) =>
         new([.. refusal.Problems.Select(problem => OptionSyntax.AsWritten(problem with { Place = problem.Place ?? PlaceOf(problem) }))]);
 
@@ -42,7 +42,7 @@ public sealed record BuildInput(
     {
         return Of(problem.Parameter).FirstOrDefault(IsCause)?.Place;
 
-        // Key-value pairs can come from several sources, so find the source that contains the problem's key.
+        // InfraOptions can be set in several places at once, such as a file and the command line. Find the place that sets the invalid key.
         bool IsCause(GivenValue value)
         {
             if (value.Parameter.Kind != ParameterKind.Pairs) return true;

@@ -47,7 +47,7 @@ public sealed record BuildParameter(string Name, ParameterKind Kind)
     /// </summary>
     public Func<string, string?> Flaw { get; init; } = _ => null;
 
-    /// <summary>The character that splits a word into the items of an <see cref="ParameterKind.Array"/>.</summary>
+    /// <summary>The character that separates list items within one argument, such as the comma in <c>a,b</c>.</summary>
     public char? Separator { get; init; }
 
     /// <summary>Whether the value is a secret. Secrets are never printed or trimmed, and are encrypted in parameters files.</summary>

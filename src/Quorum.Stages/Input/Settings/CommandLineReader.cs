@@ -6,7 +6,9 @@ namespace Quorum.Input.Settings;
 /// <summary>Parses the command line. Every argument is either used or reported as an error.</summary>
 internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> arguments, List<InputProblem> problems)
 {
-    /// <summary>Parameters whose values are names chosen by users. Such a name may resemble a target, as <c>test</c> does.</summary>
+    /// <summary>
+    /// Parameters whose values may look like target names. For example, <c>--profile test</c> does not mean the Test target.
+    /// </summary>
     private static readonly string[] FreelyNamed = [BuildShape.Profile, "ClusterName", "RepositoryName"];
 
     private readonly Queue<string> _rest = new(arguments);
@@ -40,7 +42,7 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
         }
     }
 
-    /// <returns>The values as they were written. The targets are the value of the parameter <c>Target</c>.</returns>
+    /// <returns>The unvalidated value of each option. Target names such as Deploy are returned as the value of <c>--target</c>.</returns>
     public IReadOnlyList<GivenValue> Read()
     {
         while (_rest.TryDequeue(out var next)) ReadWord(TypedText.Trim(next));
@@ -173,8 +175,8 @@ internal sealed class CommandLineReader(BuildShape build, IEnumerable<string> ar
 
     private bool ContinuesList(string word)
     {
-        // A target name ends an option's list of values only if its spelling and case match --help. For example, in "Bench --bench-points
-        // roll deploy", "deploy" is a value and must not run Deploy.
+        // After an option that takes a list, target names are case-sensitive. In "Bench --bench-points roll deploy", "deploy" is a list
+        // item and must not run the Deploy target.
         if (IsExactTarget(word)) return false;
 
         return IsTarget(word) || build.FindParameter(word)?.Kind != ParameterKind.Switch;

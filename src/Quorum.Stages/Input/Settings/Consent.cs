@@ -4,8 +4,9 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// The confirmations that the user gave with <c>--confirm</c> and <c>--allow</c>. A confirmation in a parameters file would apply to every
-/// run, so it causes a warning. Older safety checks still accept it for compatibility, but newer checks ignore it.
+/// The user's approval of risky actions, given with <c>--confirm</c> and <c>--allow</c>. Quorum warns if a parameters file sets these
+/// options, because they would then apply to every run. For compatibility, older safety checks accept an approval from a file. Newer checks
+/// do not.
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
@@ -47,7 +48,8 @@ internal sealed class Consent(QuorumSettings settings)
     public bool ConfirmsThisRun(string? given) => Confirms(given) && settings.Origin?.FileOf("Confirm") is null;
 
     /// <summary>
-    /// Returns whether <c>--allow</c> lists the name. Call this only when the run needs the permission, because it marks the name as used.
+    /// Returns whether the user passed <c>--allow NAME</c>. Call this only when the run needs that approval, because the call suppresses
+    /// the warning about an unneeded <c>--allow</c>.
     /// </summary>
     public bool Allows(string? name)
     {
@@ -61,8 +63,8 @@ internal sealed class Consent(QuorumSettings settings)
     public bool AllowsThisRun(string? name) => settings.Origin?.FileOfAllow is null && Allows(name);
 
     /// <summary>
-    /// Returns the command with the given names added to <c>--allow</c>. Names from a parameters file are repeated, because the command
-    /// line overrides the file.
+    /// Returns a suggested command that passes these names to <c>--allow</c>. The option replaces any Allow list in a parameters file, so
+    /// the command includes that list's names too.
     /// </summary>
     public Advice Allowing(IEnumerable<string> names, Advice? command = null) =>
         (command ?? Advice.Again).With("--allow", string.Join('+', settings.Origin?.FileOfAllow is null ? names : Names.Union(names)));

@@ -9,8 +9,8 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
     private const string Prefix = "nuke";
 
     /// <summary>
-    /// Parameter names that shells and other tools also use for environment variables. An invalid value in such a variable is ignored.
-    /// <c>Profile</c> is not listed, because ignoring it would direct the run to the wrong cluster.
+    /// Parameters whose environment variables other tools also use, such as HOST. Quorum ignores such a variable if its value is invalid.
+    /// An invalid PROFILE is still an error, because ignoring it would select the default profile and thus the wrong cluster.
     /// </summary>
     private static readonly string[] SharedNames =
     [

@@ -6,8 +6,8 @@ using Quorum.Settings;
 namespace Quorum.Input.Settings;
 
 /// <summary>
-/// A parameter that provides a default for node groups that do not set their own value. If no group uses the default, the parameter is
-/// optional, and setting it causes a warning or an error.
+/// A parameter, such as VolumeSize, that each node group can override. If all groups override it, the parameter has no effect. It may then
+/// be omitted, and Quorum reports a warning or an error if it is set.
 /// </summary>
 /// <param name="Name">A parameter, or a key of <see cref="InfraOptions"/>.</param>
 /// <param name="Key">The node group key that overrides the default.</param>
@@ -32,7 +32,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
 
     public static IEnumerable<GroupDefault> Unused(InfraConfig infra)
     {
-        // If NodeGroups cannot be parsed, the list is empty and the error is reported elsewhere.
+        // There are no groups if the NodeGroups parameter cannot be parsed. Another check reports that error.
         var groups = infra.Groups;
         return groups.Count == 0 ? [] : All.Where(each => !groups.Any(group => each.IsTakenBy(group, infra)));
     }
@@ -96,7 +96,8 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         ? $"has no effect on any group; change {Key} in NodeGroups instead"
         : "has no effect unless you set \"dedicatedMasters\": true in InfraOptions";
 
-    /// <returns>One problem for each source that sets the value, with the highest precedence first.</returns>
+    /// <returns>A "has no effect" message for each place that sets this parameter: the command line first, then the environment, then the
+    /// files.</returns>
     private IEnumerable<InputProblem> Given(BuildInput input, string right)
     {
         var parameter = IsOption ? InfraOptions.Parameter : Name;

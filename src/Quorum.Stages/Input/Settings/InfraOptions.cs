@@ -33,10 +33,8 @@ public static partial class InfraOptions
         return changed;
     }
 
-    /// <param name="text">
-    /// Pairs separated by semicolons, spaces or commas. Null and empty mean none. The items of a list are joined by
-    /// commas, spaces or +.
-    /// </param>
+    /// <param name="text">The <c>key=value</c> pairs, separated by semicolons, spaces or commas. May be null or empty. A value can be a
+    /// list, such as <c>allow=a+b</c>, <c>allow=a,b</c> or <c>allow=a b</c>.</param>
     internal static QuorumSettings Apply(QuorumSettings settings, string? text, List<InputProblem> problems)
     {
         var infra = settings.Infra with
@@ -70,11 +68,8 @@ public static partial class InfraOptions
     /// <returns>Null for an unknown key.</returns>
     internal static ValueForm? FormOf(string key) => Find(key)?.Form;
 
-    /// <summary>
-    /// Merges the options of a profile with those of one command. A later source changes the keys that it names, and
-    /// keeps the others.
-    /// </summary>
-    /// <param name="sources">The most general source comes first.</param>
+    /// <summary>Merges several lists of <c>key=value</c> pairs. If two lists set the same key, the later list wins.</summary>
+    /// <param name="sources">The lists to merge, for example from a profile and then from the command line.</param>
     public static string Merge(IEnumerable<string?> sources)
     {
         var merged = new List<string>();

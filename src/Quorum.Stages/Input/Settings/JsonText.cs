@@ -12,8 +12,8 @@ namespace Quorum.Input.Settings;
 internal sealed partial class JsonText
 {
     /// <summary>
-    /// The maximum nesting depth of a JSON file. It is below the limit of 64 for parsing responses, because Elasticsearch wraps a
-    /// definition in a few more levels when it returns the definition.
+    /// The maximum nesting depth of a user's JSON file, such as an index template. Elasticsearch adds a few levels when it returns the
+    /// template, and Quorum can parse responses only up to 64 levels.
     /// </summary>
     public const int MaxDepth = 48;
 
@@ -33,7 +33,7 @@ internal sealed partial class JsonText
 
         Problem = string.IsNullOrWhiteSpace(plain) ? (1, Empty) : FirstProblem();
 
-        // JsonDocument does not copy the byte array, so an element's offset in the array gives its line number.
+        // JsonDocument uses this byte array without copying it. LineOf relies on that to find an element's position in the text.
         if (Problem is null) Root = JsonDocument.Parse(_bytes, new() { AllowTrailingCommas = true }).RootElement;
     }
 
@@ -47,7 +47,7 @@ internal sealed partial class JsonText
 
     public int LineOf(JsonElement value) => LineOf(JsonMarshal.GetRawUtf8Value(value));
 
-    // An empty property name has no offset, so the line of its value is used.
+    // A property name that is empty ("") cannot be located in the text, so use the line of the property's value.
     public int LineOf(JsonProperty pair) =>
         pair.NameEquals("") ? LineOf(pair.Value) : LineOf(JsonMarshal.GetRawUtf8PropertyName(pair));
 
@@ -107,8 +107,8 @@ internal sealed partial class JsonText
         _ => "there is a missing or extra comma, quote or bracket, here or just before",
     };
 
-    // Strings are matched so that nothing in them counts as a comment.
-    // A comment that is never closed is kept, and the parser refuses it.
+    // The pattern also matches JSON strings, so that // inside a string is not removed as a comment. An unclosed /* comment is left in the
+    // text, where it causes a syntax error.
     [GeneratedRegex(
         """"
         """(?<script>[\s\S]*?)""" | (?<kept>"(?>[^"\\\n]|\\.)*"?)

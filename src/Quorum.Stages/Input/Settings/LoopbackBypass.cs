@@ -1,7 +1,8 @@
 namespace Quorum.Settings;
 
 /// <summary>
-/// Makes requests to localhost bypass the environment's HTTP proxy. The proxy cannot reach the embedded AWS, and must not see its secrets.
+/// Makes requests to localhost bypass any configured HTTP proxy. A proxy cannot reach the embedded AWS, and must not see the secrets in
+/// these requests.
 /// </summary>
 public static class LoopbackBypass
 {

@@ -117,7 +117,7 @@ public sealed record ParameterFile(string Name, string Text)
     private static string? Word(JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.String => value.GetString(),
-        // In JSON, 300.0 is 300.
+        // Accept a number such as 300.0 as the integer 300.
         JsonValueKind.Number when value.TryGetDecimal(out var number) && number != 0 && decimal.IsInteger(number) =>
             number.ToString("0", CultureInfo.InvariantCulture),
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),

@@ -175,8 +175,8 @@ public static partial class ParameterSchema
     };
 
     /// <summary>
-    /// Returns the schema for a fixed set of values. Its list provides the suggestions for editors. Its pattern accepts the other valid
-    /// spellings: a number in quotes, and an enum value in upper or lower case.
+    /// Returns the JSON schema for a parameter with fixed choices. The schema lists the choices so that editors can suggest them. It also
+    /// accepts other valid spellings, such as "3" for 3 and "AWS" for "aws".
     /// </summary>
     private static JsonObject Choice(IReadOnlyList<string> choices, Type type)
     {

@@ -104,7 +104,8 @@ public sealed record QuorumSettings
     internal bool AreOfKibana => Product == "kibana";
 
     /// <summary>
-    /// The settings used to pin, build and push Kibana's image. One platform is enough, because Fargate supports both amd64 and arm64.
+    /// A copy of these settings for pinning, building and pushing Kibana's image. The image is built for only one CPU architecture, because
+    /// Kibana runs on Fargate, which can run either amd64 or arm64.
     /// </summary>
     internal QuorumSettings OfKibana => this with
     {
@@ -130,8 +131,8 @@ public sealed record QuorumSettings
     private string? EnginePlatform { get; init; }
 
     /// <summary>
-    /// Returns settings that build for the platform of the Docker engine that runs the tasks, because Elasticsearch does not start under
-    /// CPU emulation.
+    /// Returns a copy of these settings whose image platform matches the local Docker engine. An image for another platform would need CPU
+    /// emulation, under which Elasticsearch does not start.
     /// </summary>
     /// <param name="platform">The Docker engine's native platform, or null if there is no engine.</param>
     internal QuorumSettings OnEngineOf(string? platform) => platform is null
@@ -208,7 +209,10 @@ public sealed record QuorumSettings
     /// <summary>The known Elasticsearch versions, from <see cref="KnownVersionsFile"/> or from Quorum's built-in list.</summary>
     public KnownVersions KnownVersions { get; init; } = KnownVersions.Default;
 
-    /// <summary>Names of known problems (images/known-versions.json) accepted for this run; recorded in the outcome.</summary>
+    /// <summary>
+    /// The known Elasticsearch version issues that the user accepts for this run, by their names in images/known-versions.json. The stage's
+    /// result lists them.
+    /// </summary>
     [Setting(Carry.Never)]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 

@@ -30,8 +30,8 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
     ];
 
     /// <summary>
-    /// The command-line option of each setting, and whether suggested commands repeat it. <c>--infra-options</c> is repeated like the
-    /// options that identify the cluster, because it can select Pulumi's state backend.
+    /// Lists each setting's command-line option, and whether Quorum copies the option into the commands that it suggests.
+    /// <c>--infra-options</c> is copied because it can specify where the cluster's Pulumi state is stored.
     /// </summary>
     public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
     [

@@ -14,8 +14,8 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
     public InputPlace? FileOf(string parameter) => FileOf(input.Of(parameter).FirstOrDefault(value => value.Text.Length > 0));
 
     /// <summary>
-    /// The parameters file that sets <c>--allow</c>, or null. Sources are not merged: the Allow parameter is used if it is set, and
-    /// otherwise the <c>allow=</c> entry of InfraOptions with the highest precedence.
+    /// The parameters file that this run's <c>--allow</c> list comes from, or null if the list is not from a file. The list is read from
+    /// the Allow parameter or, if Allow is not set, from <c>allow=</c> in InfraOptions.
     /// </summary>
     public InputPlace? FileOfAllow => input.Text("Allow") is [_, ..]
         ? FileOf("Allow")

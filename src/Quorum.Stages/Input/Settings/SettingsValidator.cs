@@ -102,7 +102,7 @@ internal static class SettingsValidator
     // A Graviton instance cannot run an amd64 image: ECS would place the task and the container would die with "exec format error".
     private static InputProblem? Architecture(QuorumSettings settings)
     {
-        // On the embedded AWS every slot runs on this machine's processor, whatever its type.
+        // On the embedded AWS, every node runs on this machine's CPU, so the architecture of the instance type does not matter.
         if (settings.Cloud == CloudKind.Local) return null;
         if (settings.NodeGroups != "") return ArchitectureOfGroups(settings);
         if (InstanceTypes.Find(settings.InstanceType) is not { } type) return null;

@@ -18,7 +18,9 @@ public static class TypedText
             Instead = value.Length == 0 ? null : Nearest(value, choices),
         };
 
-    /// <summary>Returns the name with the fewest typos, or null when none is close or two are equally close.</summary>
+    /// <summary>
+    /// Returns the known name that the user probably meant to type. Returns null if no name is similar, or if there is a tie.
+    /// </summary>
     internal static string? Nearest(string name, IEnumerable<string> known)
     {
         var closest = Closest(name, known);

@@ -3,7 +3,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Input.Text;
 
-/// <summary>Collects the errors and warnings of a folder, so that all of them are reported at once.</summary>
+/// <summary>Collects the errors and warnings found in a folder's configuration files, to report them all at once.</summary>
 internal sealed partial class Findings(string folder = "images/elasticsearch")
 {
     private readonly List<string> _refusals = [];

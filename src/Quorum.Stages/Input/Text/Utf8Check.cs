@@ -11,8 +11,8 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
     private const int BlockBytes = 4096;
 
     /// <summary>
-    /// The line and description of the encoding error, or null for valid text. A NUL byte is reported first, because it usually means that
-    /// Windows PowerShell's >> operator appended UTF-16 to a UTF-8 file.
+    /// The line and description of the encoding error, or null for valid text. A NUL byte takes priority over other errors, because it
+    /// points to a likely cause: Windows PowerShell's >> operator appends UTF-16 text, which contains NUL bytes.
     /// </summary>
     public (int Line, string Problem)? Problem
     {
@@ -46,7 +46,7 @@ internal readonly record struct Utf8Check(int? ZeroLine, (int Line, byte Value)?
                 block, decoded, out var read, out _, replaceInvalidSequences: false, isFinalBlock: isLast);
             if (status == OperationStatus.InvalidData) invalid ??= (line + Breaks(block[..read]), block[read]);
 
-            // If the block ends within a character, the next block must begin with that character.
+            // The buffer may end in the middle of a multi-byte character. Rewind, so that the next read gets the complete character.
             if (status == OperationStatus.NeedMoreData) stream.Position -= length - read;
             line += Breaks(block);
         }

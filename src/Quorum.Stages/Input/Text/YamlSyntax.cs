@@ -61,7 +61,7 @@ internal static partial class YamlSyntax
             var depth = 0;
             while (parser.MoveNext())
             {
-                // The stream and the document count as two levels.
+                // Allow two extra levels, because YamlDotNet also counts the YAML stream and the document as nesting levels.
                 depth += parser.Current!.NestingIncrease;
                 if (depth > JsonText.MaxDepth + 2) return (parser.Current.Start.Line, JsonText.TooDeep);
             }
