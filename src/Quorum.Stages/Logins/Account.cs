@@ -33,10 +33,14 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     /// <summary>Whether the login has an API key. If null, an existing login keeps its setting and a new login gets no API key.</summary>
     internal KeyChoice? Key { get; init; }
 
-    /// <summary>True for a declared person who may change their own password. SSM then stores only the initial password.</summary>
+    /// <summary>
+    /// True if <c>cluster/users.yml</c> allows this person to change their own password. SSM then stores only the initial password.
+    /// </summary>
     internal bool OwnsPassword { get; init; }
 
-    /// <summary>The build target that manages the account. An account that has only roles defined by the team counts as a reader.</summary>
+    /// <summary>
+    /// The command that manages the account: Application, Monitoring, Shipper or Reader. It is Reader if the account has only custom roles.
+    /// </summary>
     internal string Target
     {
         get

@@ -7,13 +7,12 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// Keeps the API keys in sync with the logins. A login alternates between two Elasticsearch users when its password is rotated. Each user
-/// can have one API key, which has that user's permissions and is invalidated when the user is deleted. Rotating the password therefore
-/// rotates the key too. Every run completes the work of an interrupted run.
+/// Creates, updates and invalidates the API keys of logins. Each API key has the permissions of its login, and is replaced when the login's
+/// password is rotated. If a run is interrupted, the next run completes the changes.
 /// </summary>
 /// <remarks>
-/// The superuser owns the keys, because only a key's owner can change its permissions. If a login owned its key, the login would need a
-/// privilege that also allows it to create more keys.
+/// Quorum creates the keys as the superuser, because only a key's owner can change the key's permissions later. To own its key, a login
+/// would need a privilege that also allows it to create more keys.
 /// </remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
@@ -32,7 +31,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
 
     public static bool MayHaveKey(NativeUser user) => user.Enabled && KeyChoice.In(user.Metadata).IsWanted;
 
-    /// <exception cref="StageException">The client uses RunCommand instead of a tunnel.</exception>
+    /// <exception cref="StageException">
+    /// Quorum reaches the cluster through SSM Run Command, which would keep a new API key in its command history.
+    /// </exception>
     public async Task RequireTunnelAsync(string account, CancellationToken cancellation)
     {
         // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
@@ -52,9 +53,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>Invalidates, updates and creates the API keys of one login as needed.</summary>
-    /// <param name="users">The login's users, except any that are about to be deleted.</param>
-    /// <returns>True when a new key was published to SSM.</returns>
-    /// <exception cref="StageException">A new key is needed, but the client uses RunCommand instead of a tunnel.</exception>
+    /// <param name="users">The login's Elasticsearch users, except any that are about to be deleted.</param>
+    /// <returns>True when a new key was stored in SSM.</returns>
+    /// <exception cref="StageException">A new key is needed, but Quorum has no Session Manager tunnel to receive it safely.</exception>
     public async Task<bool> AlignAsync(string account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
         var keys = await superuser.ApiKeysAsync(cancellation);
@@ -67,8 +68,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     }
 
     /// <summary>
-    /// Invalidates, updates and creates the API keys of all logins as needed. If the client uses RunCommand, this adds a warning instead of
-    /// creating a key.
+    /// Invalidates, updates and creates the API keys of all logins as needed. Creating a key requires a Session Manager tunnel to the
+    /// cluster. Without a tunnel, each missing key is reported as a warning.
     /// </summary>
     public async Task AlignAllAsync(CancellationToken cancellation)
     {
@@ -94,7 +95,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         }
     }
 
-    /// <summary>Adds the key changes made earlier in the same run to the changes that are reported.</summary>
+    /// <summary>Copies another instance's list of API key changes, so that the run reports all the changes together.</summary>
     public void IncludeChangesOf(AccountKeys earlier) => _changes.AddRange(earlier._changes);
 
     /// <summary>Returns the outcome with the API key changes and warnings added.</summary>
@@ -147,7 +148,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var kept = new Dictionary<string, NativeUser>();
         foreach (var (user, id) in ids)
         {
-            // Skip this key id, because a new key will replace it.
+            // This user is about to get a new API key. The old key's id stays in SSM until the new id overwrites it.
             if (user == lack?.User.Username) continue;
 
             var trouble = TroubleOf(keys.GetValueOrDefault(id));

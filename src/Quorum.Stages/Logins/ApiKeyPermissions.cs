@@ -13,7 +13,8 @@ internal sealed record ApiKeyPermissions(JsonObject Roles)
 {
     private const string HashField = "quorum_rights";
 
-    // These fields are left out: they grant nothing, and a key must not have the metadata of a built-in role.
+    // These fields of a role are not copied to the API key. They grant no permissions, and the metadata of a built-in role is not allowed
+    // in an API key.
     private static readonly string[] OmittedFields = ["metadata", "transient_metadata", "description"];
 
     // A hash of the roles is stored in the key's metadata to detect changes. The roles cannot be compared directly, because Elasticsearch

@@ -9,8 +9,8 @@ internal enum ApplicationRights
     Narrow,
 
     /// <summary>
-    /// Also allows rollover. Elasticsearch does not check the new index's name, so the application could create an index under another
-    /// application's name.
+    /// The default permissions plus the rollover API. That API accepts any name for the new index, so the application <c>shop</c> could
+    /// create an index such as <c>billing-1</c>, whose name belongs to another application.
     /// </summary>
     Rollover,
 
@@ -56,8 +56,8 @@ internal static class ApplicationRole
     }
 
     /// <summary>
-    /// Reads the permission level from the role's metadata. The role's actual privileges are ignored, so that a privilege added by hand is
-    /// not preserved.
+    /// Returns the permission level that is recorded in the role's metadata. The level is not inferred from the role's privileges, because
+    /// someone may have added privileges by hand.
     /// </summary>
     /// <param name="role">The role as the cluster stores it.</param>
     public static ApplicationRights PermissionsOf(JsonNode role) =>

@@ -100,15 +100,15 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             && !IsDisabled(user);
     }
 
-    /// <returns>False when the login in SSM already belongs to one of the users.</returns>
+    /// <returns>False if nothing had to change, because SSM already stores the credentials of one of the account's users.</returns>
     private async Task<bool> EnsureLoginAsync(
         Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account.Name, cancellation);
         if (users.Any(user => user.Username == login?.User)) return false;
 
-        // Either the Elasticsearch user or the login's SSM parameter is missing. Reuse any password that SSM still has, because running
-        // clients may still use that password.
+        // The Elasticsearch user or the SSM parameter with its "user:password" value is missing, and must be created. If SSM still has a
+        // password for this user, reuse it so that running clients can still log in.
         var name = login?.User ?? (users.Count == 1 ? users[0].Username : UserNamesOf(account.Name)[0]);
         var password = login?.Password
             ?? await store.ReadAsync(names.UserPassword(name), cancellation)
@@ -230,7 +230,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     /// <summary>Deletes the account's previous user after a rotation, and invalidates that user's API keys.</summary>
     /// <returns>False when the account has no previous user.</returns>
     /// <exception cref="StageException">
-    /// The current API key was only just created, so no client can have it yet.
+    /// The new user had no valid API key until this call created one. The previous user is kept, because clients still need its key.
     /// </exception>
     public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
     {
@@ -253,7 +253,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return true;
     }
 
-    /// <summary>Deletes the account's login, own role and users, and invalidates its API keys. Its indices are kept.</summary>
+    /// <summary>
+    /// Deletes the account's Elasticsearch users, its credentials in SSM and the role that was created for it. The account's API keys are
+    /// invalidated, but its indices are kept.
+    /// </summary>
     public async Task RemoveAsync(string account, CancellationToken cancellation)
     {
         var users = await UsersAsync(account, cancellation);
@@ -271,8 +274,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Disables the account until <see cref="EnsureAsync"/> is called. The account keeps its passwords and its own role, but no longer
-    /// counts as declared.
+    /// Disables an account that was removed from <c>cluster/users.yml</c>. The account keeps its passwords and its role, so that
+    /// <see cref="EnsureAsync"/> can enable it again.
     /// </summary>
     /// <remarks>The account's API keys are invalidated permanently, because Elasticsearch cannot suspend a key.</remarks>
     internal async Task DisableAsync(string account, CancellationToken cancellation)

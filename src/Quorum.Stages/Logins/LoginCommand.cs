@@ -10,7 +10,7 @@ using Quorum.Settings;
 
 namespace Quorum.Logins;
 
-/// <summary>Creates, rotates, retires or removes the login of an application, shipper, metrics collector or reader.</summary>
+/// <summary>The base class of the commands that manage logins: Application, Shipper, Monitoring and Reader.</summary>
 internal abstract record LoginCommand : Command
 {
     /// <summary>The parsed and validated options.</summary>
@@ -56,8 +56,8 @@ internal abstract record LoginCommand : Command
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns whether the failed command must be run again to finish its work. True after a failed API call, because the login may be half
-    /// created. After a refusal, true only if the run was resuming an interrupted change that can still be applied.
+    /// Returns true if the command failed with the login half changed, so that it must be run again. Any failed API call counts as such a
+    /// failure. If Quorum refused the command, the result is true only if an earlier run left a change that can still be completed.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {

@@ -4,7 +4,6 @@ using Quorum.Secrets;
 
 namespace Quorum.Logins;
 
-/// <summary>Provides access to Quorum's own Elasticsearch users from a cluster's secrets.</summary>
 internal static class LoginExtensions
 {
     extension(ClusterSecrets secrets)

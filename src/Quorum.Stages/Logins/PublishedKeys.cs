@@ -5,9 +5,9 @@ using Quorum.Secrets;
 namespace Quorum.Logins;
 
 /// <summary>
-/// The SSM parameters for a login's API keys. They store the current key, both Base64-encoded and as an id:key pair. A login alternates
-/// between two Elasticsearch users, so they also store the id of each user's valid key. SSM is the source of truth, because a snapshot
-/// restore changes the keys in the cluster but not those in SSM.
+/// Reads and writes a login's API keys in SSM. SSM stores the current key twice: Base64-encoded, and as an id:key pair. It also stores the
+/// id of every key that should be valid. Quorum trusts these ids over the cluster's own list of keys, because restoring a snapshot can
+/// bring old keys back.
 /// </summary>
 internal sealed class PublishedKeys(SecretStore store, SecretNames names)
 {

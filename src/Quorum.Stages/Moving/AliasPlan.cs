@@ -103,8 +103,8 @@ internal sealed class AliasPlan
 
     private Obstacle? WhyTaken(string alias, List<string> rivals)
     {
-        // A copied index may have the same name as the alias. That is no conflict: the old cluster must have deleted the original index, so
-        // the copy is also deleted before the aliases are added.
+        // The old cluster may have replaced an index such as "books" with an alias of the same name. This cluster's copy of the index does
+        // not block that alias, because MoveIn deletes the copy before it adds aliases.
         var isIndex = _plan.Site.Names.Contains(alias) && !_plan.Site.Aliases.ContainsKey(alias) && !_copies.Contains(alias);
         if (isIndex)
         {

@@ -35,7 +35,8 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
     public bool NeedsRestore => HasOtherMappings || Copy.Definition[RolledOver] != Original.Definition[RolledOver];
 
     /// <summary>
-    /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy stays unset for now.
+    /// The settings to update on the copied index. A null value removes a setting. The lifecycle policy is not copied here, because it is
+    /// attached only at the end of the migration.
     /// </summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> Settings =>
         from setting in Original.Settings.All.Keys.Union(Copy.Settings.All.Keys)

@@ -4,8 +4,8 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Adds the old cluster's aliases and lifecycle policies to the copied indices, after the indices have been verified. If the user did not
-/// specify the old cluster's address, the last round restores the aliases and policies from the snapshot instead.
+/// Adds the old cluster's aliases and lifecycle policies to the copied indices at the end of a migration. This requires the old cluster's
+/// address (<c>--move-old-cluster</c>). Without the address, they are restored from the snapshot together with the indices.
 /// </summary>
 internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action<string> warn, CancellationToken cancellation)
 {
@@ -18,7 +18,8 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
             return;
         }
 
-        // Check the alias names again: an application that started too early may have created an index since the plan was made.
+        // Check again that the alias names are free. If an application has written to one of those names on this cluster in the meantime,
+        // Elasticsearch has created an index with that name.
         var site = plan.Site with { Aliases = await client.AliasesAsync(cancellation), Names = await client.NamesInUseAsync(cancellation) };
         var aliases = new AliasPlan(plan with { Site = site }, plan.Old);
         if (aliases.Obstacles.Count > 0)

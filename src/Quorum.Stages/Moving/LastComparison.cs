@@ -6,11 +6,14 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>Verifies each copied index with <see cref="MoveProof"/> in the final MoveIn run, and reports what was compared.</summary>
-/// <param name="origins">The recovery sources of the shards that this round has restored.</param>
+/// <param name="origins">The snapshot name and size of each shard that this run has restored.</param>
 internal sealed class LastComparison(
     ElasticsearchClient client, MovePlan plan, ILookup<string, ShardOrigin> origins, CancellationToken cancellation)
 {
-    /// <summary>Returns the differences. The old cluster is queried again to detect clients that are still writing to it.</summary>
+    /// <summary>
+    /// Returns how the copied indices differ from the snapshot and from the old cluster. The old cluster is queried again to detect clients
+    /// that are still writing to it.
+    /// </summary>
     public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? cluster)
     {
         var primaries = await client.PrimaryFactsAsync(copies, cancellation);

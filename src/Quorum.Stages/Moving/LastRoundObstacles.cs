@@ -4,8 +4,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Finds the problems that would block the last round of a move, but no earlier round. A dry run of any round fails on these problems, so
-/// that users can fix them before they stop writing to the old cluster.
+/// Finds the problems that block only the final run of a migration (<c>MoveIn --move-last</c>). Every dry run of MoveIn also fails on these
+/// problems, so that users can fix them before they stop writing to the old cluster.
 /// </summary>
 internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
 {
@@ -17,7 +17,8 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         var closed = plan.Copies.FindAll(index => old.Indices.ContainsKey(index) && !old.IsOpen(index));
         var lastCopies = plan.Copies.FindAll(index => old.HasLost(index) && !plan.Saved.Contains(index));
 
-        // An index that is newer than the snapshot is a problem only in the last round. Before that, a later snapshot will include it.
+        // An index that was created after the snapshot blocks only the final MoveIn run. Earlier runs can ignore the index, because the
+        // next snapshot will include it.
         var unsaved = originals.Except(plan.Indices);
         unsaved = plan.Request.IsLast ? unsaved.Union(plan.NewerThanSnapshot) : unsaved.Except(plan.NewerThanSnapshot);
 
@@ -48,8 +49,8 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     private bool IsSelected(string index) => plan.Request.Selects(index) && RestoreSelection.StreamOf(index) is null;
 
     /// <summary>
-    /// Compares the indices already restored from this snapshot with their originals. Newer writes on the old cluster count as a problem
-    /// only in the last round.
+    /// Compares the indices that are already restored from the selected snapshot with their originals on the old cluster. An original may
+    /// have newer writes than its copy, except in the final MoveIn run.
     /// </summary>
     private IEnumerable<Obstacle> Disproved()
     {

@@ -3,11 +3,11 @@ using Quorum.Foundation;
 
 namespace Quorum.Moving;
 
-/// <summary>The problems and warnings found in the plan of a round. A real run and a dry run get the same findings.</summary>
-/// <param name="Obstacles">The problems that block any round.</param>
+/// <summary>The problems and warnings that MoveIn finds before it restores any index. A dry run finds the same ones.</summary>
+/// <param name="Obstacles">The problems that block every MoveIn run, not only the final run.</param>
 internal sealed record MoveFindings(List<Obstacle> Obstacles)
 {
-    /// <summary>The problems that block only the last round. They also fail every dry run.</summary>
+    /// <summary>The problems that block the final MoveIn run and make a dry run fail. Other runs report them as warnings.</summary>
     public List<Obstacle> OfTheLastRound { get; private init; } = [];
 
     /// <summary>Warnings about what will be missing or different for clients on this cluster.</summary>

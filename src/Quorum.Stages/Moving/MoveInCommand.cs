@@ -7,7 +7,10 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Runs one round of a move from another cluster's snapshots, or gives the move up.</summary>
+/// <summary>
+/// Migrates indices from another cluster by restoring one of that cluster's snapshots. With <c>--move-give-up</c>, it abandons the
+/// migration instead.
+/// </summary>
 internal sealed record MoveInCommand(
     string? MoveFrom,
     string? MoveIndices,
@@ -30,8 +33,8 @@ internal sealed record MoveInCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns true if the failed round must stay recorded as unfinished, for example after a failed login to the old cluster. Returns
-    /// false only if Quorum itself refused the round.
+    /// Returns true if the failed MoveIn run must be repeated to finish its work, for example after the old cluster rejected the login.
+    /// Returns false if one of Quorum's own checks refused the run.
     /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not MoveRefusedException);

@@ -7,10 +7,10 @@ namespace Quorum.Moving;
 
 /// <summary>
 /// Marks an index as a copy that MoveIn has created. The mark is stored in an index setting, so it is created and deleted together with the
-/// index and scales to any number of indices. The setting is an allocation exclusion, which accepts any text. It has no effect, because it
-/// refers to an attribute that no node has.
+/// index. Quorum uses an allocation exclusion setting for this, because such a setting accepts any text. The exclusion does not affect
+/// shard allocation, because no node has the attribute <c>quorum_move</c>.
 /// </summary>
-/// <param name="Source">Identifies the repository.</param>
+/// <param name="Source">Identifies the snapshot repository that the index was restored from.</param>
 /// <param name="Taken">When the snapshot began, in milliseconds since 1970.</param>
 /// <param name="HasAliases">True if the index's aliases were restored from the snapshot.</param>
 /// <param name="Writes">The index's number of write operations when it was restored. Null until they are counted.</param>
@@ -30,7 +30,10 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
 
     private static readonly long LastMillisecond = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
-    /// <summary>The settings update that completes the move of an index by removing its mark and its write block.</summary>
+    /// <summary>
+    /// The settings update that completes the migration of an index. It removes the write block, and the setting that marks the index as an
+    /// unfinished copy.
+    /// </summary>
     public static JsonObject Release => new() { [Setting] = null, [Block] = null, [Archived] = null };
 
     /// <summary>
@@ -38,8 +41,8 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
     /// </summary>
     public bool StaysReadOnly { get; init; }
 
-    /// <param name="source">The source repository, or null for any source.</param>
-    /// <returns>Null unless a move from this source created the index.</returns>
+    /// <param name="source">Identifies a snapshot repository. Null matches any repository.</param>
+    /// <returns>Null unless the index belongs to an unfinished migration from that repository.</returns>
     public static MoveMark? Of(IndexSettings? index, string? source = null)
     {
         if (index?[Setting]?.Split('_') is not [var from, var taken, var aliases, var writes, .. var more]) return null;

@@ -6,9 +6,9 @@ using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
-/// <summary>Decides which indices one round of a move restores, keeps and deletes. This class sends no requests.</summary>
-/// <param name="Source">Identifies the repository in a <see cref="MoveMark"/>.</param>
-/// <param name="Primaries">This cluster's primaries.</param>
+/// <summary>Decides which indices a MoveIn run restores, keeps and deletes. This class sends no requests.</summary>
+/// <param name="Source">Identifies the old cluster's snapshot repository.</param>
+/// <param name="Primaries">This cluster's primary shards.</param>
 internal sealed record MovePlan(
     MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
 {
@@ -30,26 +30,23 @@ internal sealed record MovePlan(
     /// <summary>The indices that any snapshot of the repository holds.</summary>
     public IReadOnlySet<string> Saved { get; init; } = new HashSet<string>();
 
-    /// <summary>
-    /// The moved indices that this cluster will have after the round. Indices that were closed or deleted on the old cluster after the
-    /// snapshot are skipped.
-    /// </summary>
+    /// <summary>The selected indices in the snapshot, except those that have since been closed or deleted on the old cluster.</summary>
     public List<string> Indices => [.. Request.NamesIn(Snapshot).Except(Streams).Where(index => Old?.IsOpen(index) ?? true)];
 
     public List<string> Streams =>
         [.. Request.NamesIn(Snapshot).Except(Snapshot.Indices).Except(Snapshot.Failures.Select(failure => failure.Index))];
 
-    /// <summary>The indices that the round restores.</summary>
+    /// <summary>The indices that this MoveIn run must restore.</summary>
     public List<string> Pending => Indices.FindAll(index => !IsKept(index));
 
-    /// <summary>The indices that earlier rounds have restored.</summary>
+    /// <summary>The indices that earlier MoveIn runs have restored.</summary>
     public List<string> Copies => [.. Site.Indices.Keys.Where(index => Request.Selects(index) && MarkOf(index) is not null)];
 
-    /// <summary>
-    /// The copied indices to delete because the old cluster no longer has their originals. A copy is deleted only if some snapshot could
-    /// restore it. Until the last round, a copy is also kept while this round's snapshot contains the index: the original may only appear
-    /// deleted because the user specified the wrong cluster's address.
-    /// </summary>
+    /// <summary>The copied indices to delete, because their originals were deleted on the old cluster.</summary>
+    /// <remarks>
+    /// An index that is in no snapshot is not deleted, because its data would be lost. An index that is still in the selected snapshot is
+    /// not deleted until the final MoveIn run, in case <c>--move-old-cluster</c> points to the wrong cluster.
+    /// </remarks>
     public List<string> Expired =>
     [
         .. Copies.Where(index => Old is not null && Old.HasLost(index) && Saved.Contains(index))
@@ -79,8 +76,9 @@ internal sealed record MovePlan(
     public MoveMark? MarkOf(string index) => MoveMark.Of(Site.Indices.GetValueOrDefault(index), Source);
 
     /// <summary>
-    /// Returns true if the copy must stay read-only after the move: the original had a write block when it was first copied, and still has
-    /// it. A block added later is not copied, because the user may have set it only to stop writes for the last round.
+    /// Returns true if the copied index must stay read-only after the migration. This applies if the original was already read-only when it
+    /// was first copied, and still is. A write block added later is ignored, because its purpose may only be to stop writes for the
+    /// cutover.
     /// </summary>
     public bool StaysReadOnly(string index) => IsBlocked(index) && (MarkOf(index)?.StaysReadOnly ?? !Request.IsLast);
 
@@ -89,7 +87,7 @@ internal sealed record MovePlan(
 
     public IndexDetail DetailOf(string index) => Snapshot.IndexDetails.GetValueOrDefault(index) ?? new(0, 0);
 
-    /// <summary>Returns whether the index has been fully restored from this round's snapshot.</summary>
+    /// <summary>Returns whether the index has already been fully restored from the selected snapshot.</summary>
     public bool IsRestored(string index) => MarkOf(index) is { Writes: not null } mark && mark.Taken == Snapshot.StartTimeInMillis;
 
     /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
@@ -102,8 +100,8 @@ internal sealed record MovePlan(
             : null;
 
     /// <summary>
-    /// Returns whether this round can skip restoring the index. If Quorum cannot query the old cluster, the last round skips no index,
-    /// because a restore is then the only way to get an index's aliases and lifecycle policy.
+    /// Returns true if the copied index is up to date and need not be restored again. A final MoveIn run without the old cluster's address
+    /// restores every index, because it can get aliases and lifecycle policies only from the snapshot.
     /// </summary>
     private bool IsKept(string index)
     {
@@ -113,18 +111,17 @@ internal sealed record MovePlan(
         return IsRestored(index) || HasTheSameDocuments(index);
     }
 
-    /// <summary>
-    /// Returns whether the copy has the same documents as the original. Equal sequence numbers are not enough, because a snapshot taken
-    /// during indexing can contain the last write but miss an earlier write. A later snapshot that has the missed write is larger, so the
-    /// index must also have the same size in this round's snapshot as in the snapshot that it was copied from.
-    /// </summary>
+    /// <summary>Returns whether the copied index has the same documents as its original on the old cluster.</summary>
+    /// <remarks>
+    /// Equal sequence numbers do not prove this: a snapshot taken during indexing can contain write 100 but miss write 99. The index would
+    /// then be larger in the next snapshot, so its sizes in the two snapshots are also compared.
+    /// </remarks>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
-    /// Returns whether the old cluster's index was created after the snapshot began. If the two times are too close to decide, the last
-    /// round assumes that the index is older and restores it. If that assumption is wrong, the later comparison of the copy with the
-    /// original fails.
+    /// Returns whether the old cluster's index was created after the snapshot began. The snapshot's start time is inexact, so the final
+    /// MoveIn run tolerates a difference of one second. This is safe, because that run later verifies each copy against its original.
     /// </summary>
     private bool IsNewerThanSnapshot(IndexDescription original)
     {

@@ -15,8 +15,8 @@ internal static class MoveProof
         "stop all writers of the old cluster, take a new snapshot there, and run the last round with that snapshot";
 
     /// <summary>
-    /// Returns whether the sizes can be compared. Snapshots from before 7.13 report no sizes, and a shard that was relocated right after
-    /// the restore no longer reports its snapshot recovery.
+    /// Returns whether an index's restored size can be compared with its size in the snapshot. Either size may be unknown. Snapshots from
+    /// before 7.13 report no sizes, and a shard no longer reports its restored size after it has moved to another node.
     /// </summary>
     public static bool KnowsSizes(IndexDetail saved, IEnumerable<ShardOrigin> origins) =>
         saved.ShardCount > 0 && origins.Count() >= saved.ShardCount;

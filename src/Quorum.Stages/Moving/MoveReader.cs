@@ -5,14 +5,14 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Reads the snapshots and the state of both clusters, and builds the plan of a round from them.</summary>
+/// <summary>Builds the plan for a MoveIn run from the old cluster's snapshots and the current state of both clusters.</summary>
 internal sealed class MoveReader(ElasticsearchClient client, RestoreSource source, MoveRequest request, CancellationToken cancellation)
 {
     private string Repository => source.Repository.Name;
 
     public async Task<MovePlan> ReadAsync(OldCluster? old)
     {
-        // Send these requests in parallel to save time: applications cannot write until the last round has finished.
+        // Send these requests in parallel to shorten the downtime: applications cannot write during the final run of a migration.
         var readingOld = old?.ReadAsync(request, cancellation);
         var readingHere = old is null ? null : client.DescribeIndicesAsync(names: null, cancellation);
         var listing = ListAsync();

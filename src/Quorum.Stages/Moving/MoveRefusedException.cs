@@ -4,7 +4,8 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// Thrown when a round refuses to continue. Repeating the command would give the same result, so no unfinished work is recorded.
+/// Thrown when one of Quorum's checks stops a MoveIn run. The run is not recorded as needing to be resumed, because the same check would
+/// stop it again.
 /// </summary>
 internal sealed class MoveRefusedException(string message, Remedy remedy) : StageException(message, remedy)
 {

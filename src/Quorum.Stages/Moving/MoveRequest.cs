@@ -13,7 +13,7 @@ namespace Quorum.Moving;
 internal sealed record MoveRequest(
     string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsLast)
 {
-    /// <summary>Whether to delete or keep the copied indices when a move is abandoned. Null for a normal round.</summary>
+    /// <summary>Whether to delete or keep the copied indices when the user abandons the migration. Otherwise null.</summary>
     public string? GiveUp { get; private init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
@@ -41,8 +41,8 @@ internal sealed record MoveRequest(
                 InputProblem.Secret,
                 $"expected only scheme, host and port, e.g. https://old.example.com:9200; {OldLogin.Hint}"));
 
-        // The last round must not simply use the newest snapshot. This cluster cannot see a snapshot that is still in progress, so it could
-        // choose an older snapshot that lacks the last writes.
+        // The final MoveIn run needs the snapshot's name, or the old cluster's address to verify the data. Taking the newest snapshot
+        // unchecked could lose writes: if the final snapshot is still in progress, this cluster sees only older snapshots.
         if (isLast && giveUp is null && snapshot is null && oldCluster is null)
             problems.Add(new(
                 "MoveLast", "true", "add --move-old-cluster, or set --move-snapshot to a snapshot taken after the writers stopped"));
@@ -68,7 +68,9 @@ internal sealed record MoveRequest(
         && Indices.Any(pattern => Matches(pattern, name))
         && !Except.Any(pattern => Matches(pattern, name));
 
-    /// <summary>Returns whether the alias is excluded. Only an exact name counts, because the patterns are meant for indices.</summary>
+    /// <summary>
+    /// Returns whether <c>--move-except</c> lists the alias by its exact name. Wildcards in that option apply only to indices.
+    /// </summary>
     public bool LeavesOut(string alias) => Except.Contains(alias, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the selected indices and data streams, including any that the snapshot failed to save.</summary>

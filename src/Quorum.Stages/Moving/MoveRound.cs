@@ -18,8 +18,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private const string Name = "MoveIn";
 
     /// <summary>
-    /// The prefix of the progress marker that the last round of a move saves just before it makes the indices writable. The rest of the
-    /// marker is the number of indices.
+    /// The prefix of a checkpoint such as "release 12", which means that MoveIn is about to make 12 indices writable. If the run is
+    /// interrupted, the next run reads the checkpoint.
     /// </summary>
     private const string Release = "release ";
 
@@ -68,8 +68,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Returns true if the migration's last round was interrupted after it made an index writable. The indices must then not be restored
-    /// again. If no index is writable yet, the round is repeated, because the old cluster's data may have changed.
+    /// Returns true if the final MoveIn run was interrupted after it had made at least one index writable. Restoring the indices again
+    /// could then overwrite new writes. A run that was interrupted earlier starts over, because the old cluster's data may have changed.
     /// </summary>
     private async Task<bool> HasBegunToReleaseAsync()
     {
@@ -111,8 +111,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Returns how each copied index differs from its original on the old cluster. Only the indices that this round restored are read
-    /// again. The remaining indices have not changed since the round was planned.
+    /// Returns how the settings and mappings of each copied index differ from its original on the old cluster. Indices that this run has
+    /// just restored are read again. For all other indices, the values from the start of the run are still valid.
     /// </summary>
     private async Task<List<DefinitionGap>> GapsAsync(MovePlan plan)
     {

@@ -5,7 +5,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Chooses the snapshot of a round, and refuses one that this cluster cannot read.</summary>
+/// <summary>Chooses the snapshot that MoveIn restores, and checks that this cluster can read it.</summary>
 internal static class MoveSnapshot
 {
     /// <summary>OpenSearch sets this bit in its version ids. Elasticsearch's ids are far below it.</summary>
@@ -29,7 +29,8 @@ internal static class MoveSnapshot
         var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
         RequireEachPattern(chosen, request);
 
-        // Quorum cannot query the old cluster for its indices here, so it checks whether older snapshots have indices that this one lacks.
+        // The newest snapshot may cover only some of the old cluster's indices. Without the old cluster's address, Quorum can detect this
+        // only by comparing the snapshot with older snapshots.
         if (request is { Snapshot: null, OldCluster: null }) RequireComplete(chosen, finished, request);
         return chosen;
     }

@@ -14,8 +14,8 @@ internal sealed class MovedIndices(
     ElasticsearchClient client, RestoreSource source, MoveRequest request, RestoreWatch watch, CancellationToken cancellation)
 {
     /// <summary>
-    /// How long a blocking health request waits for a restore before polling takes over. The request returns as soon as the index is green,
-    /// which keeps the pause in writes short.
+    /// The timeout of the <c>wait_for_status=green</c> request that follows a restore. This request notices the end of a short restore
+    /// sooner than polling would. After the timeout, Quorum polls instead.
     /// </summary>
     private static readonly TimeSpan ShortRound = TimeSpan.FromSeconds(10);
 
@@ -28,7 +28,8 @@ internal sealed class MovedIndices(
     public SortedSet<string> Archived { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Reopens and waits for the indices that an interrupted round left behind, so that the plan can inspect every index.
+    /// Opens the copied indices that an interrupted MoveIn run left closed, and waits for that run's restores to finish. Quorum can inspect
+    /// an index only when its primary shards are running.
     /// </summary>
     public async Task SettleAsync()
     {
@@ -37,14 +38,14 @@ internal sealed class MovedIndices(
         var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
         if (unsettled.Count == 0) return;
 
-        // Failures are ignored here. An index that does not start is either restored again or reported by the plan.
+        // Ignore indices whose shards fail to start. A later step of this run either restores them again or reports them.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
         await NoteArrivalsAsync(snapshot: null);
     }
 
-    /// <summary>Restores the plan's indices, and waits for their primaries.</summary>
-    /// <returns>An obstacle for each index that could not be restored.</returns>
+    /// <summary>Restores the indices that are missing or out of date on this cluster, and waits for their primary shards.</summary>
+    /// <returns>The cause and the suggested fix for each index that could not be restored.</returns>
     public async Task<List<Obstacle>> RestoreAsync(MovePlan plan, IProgress<StageProgress> progress)
     {
         var pending = plan.Pending;
@@ -67,9 +68,10 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Records the write count and size of each newly restored index. The next round uses them to detect changes on either cluster.
+    /// Records the write count and size of each newly restored index. The next MoveIn run uses these numbers to detect whether the index
+    /// has changed on either cluster.
     /// </summary>
-    /// <param name="snapshot">The round's snapshot, or null if it has not been chosen yet.</param>
+    /// <param name="snapshot">The snapshot that this run restores, or null if it has not been chosen yet.</param>
     public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
     {
         var marked = await MarkedAsync();
@@ -96,7 +98,7 @@ internal sealed class MovedIndices(
     /// <summary>Returns the number of indices whose move is not finished.</summary>
     public async Task<int> CountAsync() => (await MarkedAsync()).Count;
 
-    /// <summary>Makes the moved indices writable for applications. No later round changes these indices.</summary>
+    /// <summary>Makes the migrated indices writable for applications. MoveIn never changes these indices again.</summary>
     public async Task ReleaseAsync()
     {
         foreach (var alike in (await MarkedAsync()).GroupBy(each => each.Mark.StaysReadOnly, each => each.Index.Name))
@@ -108,8 +110,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Updates the marker setting of each copied index whose original is no longer read-only. A resumed run decides from that setting alone
-    /// which copies to make writable.
+    /// Clears the "stay read-only" flag of each copied index whose original has become writable. The flag is stored in an index setting, so
+    /// that a resumed run knows which indices to make writable without querying the old cluster.
     /// </summary>
     public async Task NoteLiftedBlocksAsync(MovePlan plan)
     {

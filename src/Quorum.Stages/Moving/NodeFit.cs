@@ -51,7 +51,7 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         var obstacles = new List<Obstacle>();
         foreach (var ofIndex in filters.DistinctBy(filter => (filter.Alias, filter.Query.ToJsonString())).GroupBy(filter => filter.Index))
         {
-            // Blame the filters only if the template is rejected with them and accepted without them.
+            // Simulate the index with and without its alias filters. The filters are at fault only if removing them fixes the error.
             if (await RefusalOfAsync(TemplateOf(ofIndex.Key, [.. ofIndex])) is null) continue;
             if (await RefusalOfAsync(TemplateOf(ofIndex.Key)) is not null) continue;
 

@@ -5,8 +5,9 @@ using Quorum.Snapshots;
 namespace Quorum.Moving;
 
 /// <summary>
-/// A move whose last round has not run yet. Quorum detects such a move only by a marker setting on the copied indices. Restoring those
-/// indices from a snapshot also restores the marker, so the move then counts as unfinished again.
+/// An unfinished migration from another cluster. Quorum recognizes it by an index setting that MoveIn keeps on each copied index until the
+/// migration ends. Restoring a backup that was taken during the migration brings the setting back, so the migration then appears unfinished
+/// again.
 /// </summary>
 /// <param name="AsOf">The start time of the newest snapshot that any of the indices was restored from.</param>
 internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset AsOf)

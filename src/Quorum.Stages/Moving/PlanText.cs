@@ -6,7 +6,7 @@ using static Quorum.Snapshots.RestoreSelection;
 
 namespace Quorum.Moving;
 
-/// <summary>Describes the plan of a round: what is moved and what is not.</summary>
+/// <summary>Describes for the user what a MoveIn run will and will not copy from the old cluster.</summary>
 internal static class PlanText
 {
     public static IEnumerable<string> Lines(MovePlan plan, IReadOnlyList<Obstacle> obstacles)
@@ -49,8 +49,8 @@ internal static class PlanText
             yield return $"  No aliases are restored, because they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
     }
 
-    /// <summary>Returns a warning for each part of the selected indices that will be missing or different on this cluster.</summary>
-    /// <param name="unknown">The settings that the nodes do not know.</param>
+    /// <summary>Returns warnings about what the migration omits or changes, such as closed indices and data streams.</summary>
+    /// <param name="unknown">The index settings that this cluster's nodes do not support.</param>
     public static IEnumerable<string> Shortfalls(MovePlan plan, OldState old, IEnumerable<string> unknown)
     {
         var closed = old.Indices.Keys.Where(index => plan.Request.Selects(index) && !old.IsOpen(index)).Except(plan.Copies).ToList();

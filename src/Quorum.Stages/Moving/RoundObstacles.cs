@@ -6,7 +6,7 @@ using Quorum.Snapshots;
 
 namespace Quorum.Moving;
 
-/// <summary>Finds the problems that prevent an index from being restored in any round of a move.</summary>
+/// <summary>Finds the problems that prevent MoveIn from restoring an index, such as a name conflict or too little disk space.</summary>
 internal sealed class RoundObstacles(MovePlan plan)
 {
     private const int IdsPerMajor = 1_000_000;
@@ -34,7 +34,8 @@ internal sealed class RoundObstacles(MovePlan plan)
         new(index, "the snapshot lacks some of its shards", "make it green on the old cluster, and take a new snapshot");
 
     /// <summary>
-    /// Rejects a data stream. It could roll over between rounds, and the next round would drop the writes to its new write index.
+    /// Reports that MoveIn cannot migrate a data stream. The copied stream could roll over to a new backing index that accepts writes. The
+    /// next MoveIn run would restore the stream again and lose those writes.
     /// </summary>
     private Obstacle Stream(string name)
     {
@@ -93,8 +94,8 @@ internal sealed class RoundObstacles(MovePlan plan)
     }
 
     /// <summary>
-    /// Finds copied indices that this snapshot lacks. Without the old cluster's address, Quorum cannot know whether they were deleted or
-    /// just left out of the snapshot.
+    /// Finds indices that an earlier MoveIn run copied, but that the selected snapshot lacks. Unless Quorum can query the old cluster, it
+    /// cannot tell whether they were deleted there or just left out of the snapshot.
     /// </summary>
     private IEnumerable<Obstacle> Unexplained()
     {

@@ -49,7 +49,7 @@ internal sealed partial class Headline(RunReport report)
         var lastChange = works.FindLast(stage => stage.Result == StageResult.Changed);
         if (lastChange is not null) return $"is done{Detail(lastChange)}";
 
-        // Show why there was nothing to do only if a single stage ran. In a deployment, each stage has a different reason.
+        // Add a reason to "had nothing to do" only if a single stage ran. Several stages would each have their own reason.
         var reason = works is [var only] ? Detail(only) : "";
         return _subject.IsDryRun ? $"would have nothing to do (a dry run){reason}" : $"had nothing to do{reason}";
     }

@@ -1,6 +1,6 @@
 namespace Quorum.Reports;
 
-/// <summary>The purpose of a run and the reason why it stopped, neither of which is in the outcomes of its stages.</summary>
+/// <summary>Report data that describes a run as a whole, such as its command, its commit and why it stopped.</summary>
 internal sealed record RunSubject
 {
     private static readonly string[] DeploymentStages =
@@ -23,14 +23,12 @@ internal sealed record RunSubject
     public IReadOnlyList<string> Findings { get; init; } = [];
 
     /// <summary>
-    /// The warnings about manual changes, disk space and expiry dates that accompany a smoke test. Warnings normally belong to a stage's
-    /// outcome, but a failed smoke test returns no outcome.
+    /// The smoke test's warnings about manual changes, disk space and expiry dates. They are kept separately from the test's result, so
+    /// that the report shows them even when the test fails.
     /// </summary>
     public IReadOnlyList<KeyValuePair<string, string>> Facts { get; init; } = [];
 
-    /// <summary>
-    /// A phrase that describes how the run stopped, for cases where blaming the current stage would mislead. Otherwise null.
-    /// </summary>
+    /// <summary>The phrase to print instead of "failed", such as "was blocked by another run". Null for an ordinary failure.</summary>
     public string? Refusal => Stop switch
     {
         RunStop.BeforeAnyChange => "stopped before it changed the cluster",
@@ -45,7 +43,8 @@ internal sealed record RunSubject
     public bool IsBeforeSmokeTest(string stage) => IsOfTheDeployment(stage) && stage != DeploymentStages[^1];
 
     /// <summary>
-    /// Returns the name to show for a stage: the deployment's target for a deployment stage, otherwise the stage's own name.
+    /// Returns the name to show for a stage. A stage of a deployment is shown as the command that the user ran, for example Deploy instead
+    /// of PushToEcr. Any other stage keeps its own name.
     /// </summary>
     public string WorkOf(string stage) => IsOfTheDeployment(stage) ? Deployment! : stage;
 }

@@ -7,13 +7,14 @@ using Spectre.Console;
 namespace Quorum.Reporting;
 
 /// <summary>
-/// What a run shows of its stages: a line for each as it ends; at the end what failed, in full and once, and the next commands.
+/// Prints a run's results to the console. Each stage gets one line when it finishes. The full error messages and the suggested next
+/// commands follow at the end of the run.
 /// </summary>
 public static class RunSummary
 {
     private const int StageWidth = 16, ResultWidth = 9, TimeWidth = 10;
 
-    /// <param name="redaction">Null for the process's own.</param>
+    /// <param name="redaction">Hides secrets in the output. If null, the process-wide instance is used.</param>
     public static void WriteStage(IAnsiConsole console, StageOutcome stage, Redaction? redaction = null)
     {
         redaction ??= Redaction.Shared;
@@ -24,8 +25,8 @@ public static class RunSummary
             console.Say($"  {name}: {redaction.Apply(text).ReplaceLineEndings($"{Environment.NewLine}    ")}");
     }
 
-    /// <param name="hasReport">Whether the report tells more than this.</param>
-    /// <param name="redaction">Null for the process's own.</param>
+    /// <param name="hasReport">True to print the path of the HTML report, which has more details.</param>
+    /// <param name="redaction">Hides secrets in the output. If null, the process-wide instance is used.</param>
     public static void WriteEnd(IAnsiConsole console, IReadOnlyList<StageOutcome> stages, bool hasReport, Redaction? redaction = null) =>
         WriteEnd(console, new RunSubject(), stages, hasReport, redaction);
 
@@ -52,7 +53,7 @@ public static class RunSummary
         var nodesAndReason = simulated.Facts.FirstOrDefault(fact => fact.Key == "Why").Value ?? "simulated nodes";
         console.Say($"This cluster has {redaction.Apply(nodesAndReason).TrimEnd('.')}.");
 
-        // If an engine is running, the stage has its own advice on how to get real nodes.
+        // Skip this hint if Docker is already running. In that case, other advice explains how to replace the simulated nodes.
         if (simulated.Next is []) console.Say("With a Docker engine, a new cluster runs real Elasticsearch.");
     }
 

@@ -16,7 +16,10 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     /// </summary>
     public const string EnvironmentVariable = "QUORUM_WORKFLOW_ENVIRONMENT";
 
-    /// <summary>The variable with the workflow input <c>only</c>. It is empty in older workflows that lack this input.</summary>
+    /// <summary>
+    /// The environment variable that says which environments the workflow run deploys, such as <c>staging</c> or <c>both</c>. It is empty
+    /// in older workflows, which have no input named <c>only</c>.
+    /// </summary>
     public const string OnlyVariable = "QUORUM_WORKFLOW_ONLY";
 
     private const string Refresh = $"{Invocation.Script} RefreshInstances", Deploy = $"{Invocation.Script} Deploy";
@@ -25,7 +28,9 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     private string WorkflowFile =>
         variable("GITHUB_WORKFLOW_REF") is { Length: > 0 } named ? Path.GetFileName(named.Split('@')[0]) : "deploy.yml";
 
-    /// <returns>A section for the step summary. It is empty when no advice needs an input.</returns>
+    /// <returns>
+    /// A section for GitHub's step summary that lists the suggested <c>gh workflow run</c> commands. It is empty if there are none.
+    /// </returns>
     public string Render(RunReport report)
     {
         if (variable(EnvironmentVariable) is not { Length: > 0 } environment) return "";
@@ -46,8 +51,8 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     }
 
     /// <summary>
-    /// Returns the workflow input that limits the suggested run to this job's environment. Returns an empty string in a staging job whose
-    /// run must still deploy production.
+    /// Returns the <c>gh workflow run</c> argument that reruns only this job's environment, such as <c>-f only=staging</c>. Returns an
+    /// empty string if production was to follow this staging job, because the rerun must then deploy both.
     /// </summary>
     private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
     {
