@@ -197,7 +197,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         };
     }
 
-    /// <summary>Adds the unfinished commands to the status, or adds an error if their record cannot be read.</summary>
+    /// <summary>
+    /// Reads from SSM which commands have started but not finished, and adds them to the status. If the SSM parameter cannot be read, adds
+    /// an error instead.
+    /// </summary>
     private Task<ClusterStatus> WithUnfinishedCommandsAsync(ClusterStatus status, CancellationToken cancellation)
     {
         return AwsFailures.OrElse(unread => Without(unread.Message), async () =>

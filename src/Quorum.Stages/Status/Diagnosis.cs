@@ -19,7 +19,10 @@ internal static class Diagnosis
     private const string Restored = "restored";
     private const int Shown = 8;
 
-    /// <summary>Only the first problem that applies is reported, so causes come before their effects.</summary>
+    /// <summary>
+    /// The functions that each detect one problem. Root causes are listed before their effects, because the first problem found is reported
+    /// as the main problem.
+    /// </summary>
     private static readonly Func<Symptoms, DiagnosedProblem?>[] InOrder =
     [
         BeingChanged, Expired, PartialResponse, MastersDeleted, QuorumLost, EcsIsDown,

@@ -74,7 +74,8 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Checks the subscriptions of the deployed alarm addresses. An address that is only in the checkout is not subscribed yet.
+    /// Checks the SNS subscriptions of the alarm email addresses. It takes the addresses from the deployed stack and not from the profile,
+    /// because a new address is subscribed only when it is deployed.
     /// </summary>
     private async Task<IReadOnlyList<ExpiringItem>> MailAsync(CancellationToken cancellation)
     {

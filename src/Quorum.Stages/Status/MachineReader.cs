@@ -66,7 +66,7 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
         var last = console.Split('\n').LastOrDefault(line => line.Contains(start, StringComparison.Ordinal))?.TrimEnd();
         if (last?.EndsWith(SlotMachine.BootFailed, StringComparison.Ordinal) != true) return null;
 
-        // Skip the slot name, which comes between the prefix and the reason.
+        // The line begins with "quorum-slot: SLOT: REASON". Keep only the reason.
         var words = last[(last.LastIndexOf(start, StringComparison.Ordinal) + start.Length)..^SlotMachine.BootFailed.Length];
         return string.Concat(words.Split(": ", 2)[^1].Where(ch => !char.IsControl(ch)));
     }
@@ -111,7 +111,10 @@ internal sealed class MachineReader(StageContext context, CancellationToken canc
 
     private Task<T> CallAsync<T>(string operation, Func<Task<T>> call) => AwsFailures.Classify($"ec2:{operation}", call, cancellation);
 
-    /// <summary>Returns the default value if the call fails, because a role from an earlier release may lack the permission.</summary>
+    /// <summary>
+    /// Runs an EC2 call, and returns null or false if it fails. An IAM role that an earlier Quorum release created may lack the permission
+    /// for the call.
+    /// </summary>
     private Task<T?> OptionalAsync<T>(string operation, Func<Task<T?>> call) =>
         AwsFailures.OrElse<T?>(_ => default, () => CallAsync(operation, call));
 }

@@ -4,8 +4,8 @@ using Quorum.Running.Unfinished;
 namespace Quorum.Status;
 
 /// <summary>
-/// Merges the cluster's problems and the unfinished commands into one list, with the most urgent first. If finishing a command would fix a
-/// problem, that command is listed first, because the usual fix for the problem would undo the command's work.
+/// Lists the cluster's problems and the interrupted commands, with the most urgent first. An interrupted command comes first if resuming it
+/// would fix the main problem. Fixing that problem separately could undo what the command has done so far.
 /// </summary>
 internal static class ProblemList
 {
@@ -15,11 +15,15 @@ internal static class ProblemList
     private static readonly string[] Transient =
         ["starting", "no-instance", "booting", "ecs-down", "recovering", "partial-answer", "disk-growing"];
 
-    /// <summary>The problems that are reported regardless of which slots are missing from the cluster.</summary>
+    /// <summary>
+    /// The problems that Status reports even while nodes are missing. Most other problems are hidden then, because they may only be side
+    /// effects of the missing nodes.
+    /// </summary>
     private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>
-    /// The problems that concern a single slot. They are reported whenever Elasticsearch has returned a complete node list.
+    /// The problems that concern a single slot. Status lists them in addition to the main problem only if it knows which nodes are in the
+    /// cluster.
     /// </summary>
     private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
 
@@ -30,7 +34,7 @@ internal static class ProblemList
         var problems = WithoutEffects(seen);
         if (seen.IsBeingChanged) return WhileLocked(problems, works);
 
-        // If SSM lists the interrupted command, drop the generic "unfinished" problem, which cannot say which command to resume.
+        // The interrupted command is known and will be reported by name, so remove the vaguer problem "a change is not finished".
         if (works.Any(IsRolling)) problems.RemoveAll(problem => problem.Name == "unfinished");
         if (works.Any(IsRotation)) problems.RemoveAll(problem => problem.Name is "rotating" or "former-ca");
 
@@ -68,7 +72,8 @@ internal static class ProblemList
             "former-ca" => seen.Rotation is null,
             "not-joined" => knowsNodes && !all.Exists(other => other.Name == "other-cluster"),
 
-            // Do not advise a wipe while volumes of an earlier cluster exist, because they may hold the only copy of the data.
+            // If the masters have formed a new, empty cluster, do not advise wiping the slots that still hold the old cluster's data. Their
+            // volumes may have the only copy of that data.
             "other-cluster" => knowsNodes && !all.Exists(other => other.Name == "earlier-cluster"),
             _ => hasAllSlots || Independent.Contains(name) || (knowsNodes && OfOneSlot.Contains(name)),
         };

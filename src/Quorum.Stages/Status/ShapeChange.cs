@@ -12,7 +12,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Status;
 
 /// <summary>
-/// Compares a cluster with the slots that the settings declare, before or after ProvisionInfra. Changes nothing.
+/// Compares the deployed slots and node roles with those in the profile. It only reads, and works both before and after ProvisionInfra has
+/// updated the stack.
 /// </summary>
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
@@ -26,8 +27,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the slots that the cluster should have, and the slots to drain. If the stack update removes a zone's subnet, that zone's
-    /// slots cannot keep running to be drained. <see cref="SlotGuard"/> checks instead that deleting them is safe.
+    /// Returns the slots that the cluster should have, and the slots to drain before they are removed. A slot whose subnet is about to be
+    /// deleted cannot be drained, and is omitted. <see cref="SlotGuard"/> checks whether such a slot can be deleted safely.
     /// </summary>
     public Shape To(Goal declared)
     {
@@ -42,8 +43,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         return new(goal, leaving, sizes);
     }
 
-    /// <returns>The steps, and an error if they cannot be run. An unreachable cluster is not an error, because a deployment waits for the
-    /// cluster.</returns>
+    /// <returns>The steps that add slots, remove slots or change node roles, and an error if these steps are refused. An unreachable
+    /// cluster causes no error here, because the deployment will wait until the cluster responds.</returns>
     public Task<(IReadOnlyList<ReshapeStep> Steps, StageException? Refusal)> PlanAsync(
         CancellationToken cancellation) =>
         AwsFailures.Explain(Unread, Permissions, () => ReadPlanAsync(cancellation));
@@ -67,10 +68,9 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     }
 
     /// <summary>
-    /// Describes what the next deployment will do with an unfinished change of slots or node roles. It completes the change, unless the
-    /// user has reverted the settings since the change began.
+    /// Describes what the next deployment will do about an unfinished slot removal or role change, for example "es-a2 will leave".
     /// </summary>
-    /// <param name="changing">The slots that do not have the stack's roles yet, each with its present roles.</param>
+    /// <param name="changing">The slots whose role change is still pending, each with its current roles.</param>
     /// <returns>Null when nothing is left to do.</returns>
     public string? Unfinished(IEnumerable<(string Name, SlotRoles? Roles)> changing)
     {
@@ -80,7 +80,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);
 
-        // In both lookups, the key is true for a slot whose settings the user has reverted since the change began.
+        // [false] selects the slots whose change will be completed. [true] selects the slots whose change the user has since reverted in
+        // the profile.
         (string Slots, string What)[] parts =
         [
             (Words.List(leaving[false]), "leave"),
@@ -107,7 +108,7 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         var shape = To(DeclaredGoal());
         var ecs = await site.Ecs.ReadAsync(shape.Goal, cancellation);
 
-        // Read the cluster even if there is nothing to reshape, because an interrupted drain may still be moving shards.
+        // Query Elasticsearch even if no slot has to change. An earlier, interrupted slot removal may still be moving shards.
         var seen = await ObserveAsync(shape, ecs, cancellation);
         var policy = RollPolicies.For(context.Settings);
         var pace = await site.Store.ReadDrainPaceAsync(cancellation);

@@ -18,7 +18,7 @@ internal static class SlotLinks
     private static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
 
     /// <summary>
-    /// Finds a running instance that will not recover without intervention. Slots whose node is still in the cluster are reported last.
+    /// Finds a slot whose instance, volume or ECS agent needs manual repair. Slots whose node has left the cluster take priority.
     /// </summary>
     public static DiagnosedProblem? Broken(Symptoms seen)
     {
@@ -90,7 +90,7 @@ internal static class SlotLinks
         return $"to allow other instance types, set {option} in InfraOptions in {seen.ParameterFile}, then run {Advice.ProvisionInfra}";
     }
 
-    /// <returns>No advice if any slot of the zone is still in the cluster.</returns>
+    /// <returns>Advice on replacing the slot's availability zone. It is empty if a node in that zone is still in the cluster.</returns>
     private static Remedy OtherZone(SlotSymptoms slot, Symptoms seen)
     {
         var isZoneDown = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);

@@ -12,12 +12,12 @@ using Spectre.Console.Rendering;
 
 namespace Quorum.Reporting;
 
-/// <summary>The status screen: zones × slots.</summary>
+/// <summary>Prints the output of Status: the cluster's health, a table of the slots in each zone, and any problems.</summary>
 public static class StatusView
 {
     private const int DigestShown = 12, HexShown = 8, ShardsShown = 8, AlarmsShown = 8;
 
-    /// <summary>From this width on there is room for the cluster's UUID.</summary>
+    /// <summary>The minimum terminal width at which the cluster's UUID is shown.</summary>
     private const int WideColumns = 110;
     private const double DiskWarn = 80;
     private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
@@ -26,7 +26,7 @@ public static class StatusView
         Converters = { new JsonStringEnumConverter(JsonNamingPolicy.CamelCase) },
     };
 
-    /// <summary>The same as JSON, for other programs; without a final line break.</summary>
+    /// <summary>Returns the cluster status as JSON, without a final line break.</summary>
     public static string Json(ClusterStatus status)
     {
         var json = JsonSerializer.SerializeToNode(status, JsonOptions)!;
@@ -53,7 +53,7 @@ public static class StatusView
         {
             while (true)
             {
-                // A screen that is too long loses its last lines, so the problem comes first.
+                // Show the problems at the top, because lines that do not fit the terminal are cut off at the bottom.
                 var body = ProblemLines(status).Select(line => console.Message(line)).Concat(Parts(console, status));
                 var footer = $"as of {Durations.Clock(status.At)} UTC, every {every.TotalSeconds:0} s, Ctrl+C to quit";
                 if (Terminal.DrawsInPlace(console)) screen.Draw(body, footer);
@@ -64,7 +64,7 @@ public static class StatusView
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // The last screen stays.
+            // The user pressed Ctrl+C. Leave the last status on the screen.
         }
     }
 
@@ -89,7 +89,7 @@ public static class StatusView
         {
             lines.Add($"due: {due.Describe(status.At)}");
 
-            // A renewal needs a cluster that works, and its command would compete with the problem's.
+            // Show how to renew the expiring item only if the cluster has no problem, because a renewal needs a working cluster.
             if (status.Problem is null) lines.AddRange(due.Renewal.Select(Step));
         }
 
@@ -101,7 +101,7 @@ public static class StatusView
 
         if (status.Move is { } move)
         {
-            // These lines have no arrow, because giving up is a choice and not the next step.
+            // An arrow marks a recommended next step. The commands that abandon the migration are optional, so they get no arrow.
             lines.Add($"move under way: {move}; writes are refused until the last round of copying has finished");
             lines.Add($"  to abandon the move: {OpenMove.Deleting([])}");
             lines.Add($"  to use the data copied so far: {OpenMove.Keeping([])}");
@@ -153,7 +153,7 @@ public static class StatusView
         if (status.LastRoll.Length > 0) yield return console.Message($"last roll: {status.LastRoll}");
     }
 
-    /// <summary>The fullest table that fits the screen, because a table that is too wide breaks its cells.</summary>
+    /// <summary>Returns the most detailed slot table that fits the terminal's width. A wider table would wrap its cells.</summary>
     private static Table FittingTable(ClusterStatus status, Profile screen)
     {
         string[] expendable = ["Zone", "Digest", "Rev", "Heap", "Copies", "Roles", "Up", "Version"];
@@ -166,8 +166,8 @@ public static class StatusView
         return tables.FirstOrDefault(table => ((IRenderable)table).Measure(options, short.MaxValue).Max <= screen.Width) ?? tables.Last();
     }
 
-    /// <param name="wide">False for shorter values and no frame.</param>
-    /// <param name="dropped">Columns to leave out. Without its column, a zone gets a row.</param>
+    /// <param name="wide">False for a compact table, with shorter values and no frame.</param>
+    /// <param name="dropped">The columns to omit. If the Zone column is omitted, each zone's name is shown as a heading row.</param>
     private static Table Slots(ClusterStatus status, bool wide, string[] dropped, bool unicode)
     {
         var table = new Table().Border((wide, unicode) switch
@@ -207,7 +207,7 @@ public static class StatusView
             new(Roles(slot, wide) + (slot.Votes ? "*" : "")),
             new(slot.Version),
             new(digest[..Math.Min(digest.Length, wide ? DigestShown : HexShown)]),
-            // The family is the slot's name, so the number is enough.
+            // Show only the task definition's revision number, because its family name repeats the slot's name.
             new(slot.Revision.Split(':')[^1]),
             new(
                 slot.DiskUsedPercent is { } disk ? string.Create(CultureInfo.InvariantCulture, $"{disk:0} %") : "",
@@ -218,7 +218,7 @@ public static class StatusView
         ];
     }
 
-    /// <summary>What a slot is for, in whole words. Roles that every data node has beside it, such as ingest, say nothing.</summary>
+    /// <summary>Returns a node's main roles, such as "master+hot". Secondary roles, such as ingest on a data node, are omitted.</summary>
     private static string Roles(SlotStatus slot, bool wide)
     {
         var tiers = slot.Roles.Contains("data") ? ["data"] : slot.Roles.Where(role => role.StartsWith("data_", StringComparison.Ordinal));

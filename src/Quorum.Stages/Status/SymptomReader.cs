@@ -174,7 +174,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         };
     }
 
-    /// <returns>Null if the node's memory does not depend on the instance type.</returns>
+    /// <returns>Advice to use a larger instance type. Null if that would not help, as with a node in a local container.</returns>
     private async Task<Remedy?> MoreMemoryAsync(SlotOutputs slot, CancellationToken cancellation)
     {
         var infra = context.Settings.Infra;

@@ -19,7 +19,7 @@ internal sealed record Symptoms(string ClusterName, string ParameterFile, IReadO
     /// <summary>The cluster UUID that the first deployment recorded, or null if that deployment has not finished.</summary>
     public string? FormedAs { get; init; }
 
-    /// <summary>The UUID of the cluster that has a master; null when none was found.</summary>
+    /// <summary>The cluster UUID that Elasticsearch reports now, or null if no elected master was found.</summary>
     public string? Uuid { get; init; }
 
     /// <summary>Why no master was found.</summary>
@@ -82,7 +82,7 @@ internal sealed record UnassignedShards(string Index, IReadOnlyList<string> Shar
     /// <summary>True if Elasticsearch has stopped retrying the allocation of these copies.</summary>
     public bool IsGivenUp { get; init; }
 
-    /// <summary>The maximum number of copies of a shard that the nodes can hold. Null unless the index requires more.</summary>
+    /// <summary>If the index has too many replicas, the number of nodes that can hold a copy of its shards. Otherwise null.</summary>
     public int? MostCopies { get; init; }
 
     /// <summary>True for the index that holds the users and roles.</summary>
@@ -104,7 +104,10 @@ internal sealed record SlotSymptoms(string Name, SlotState State)
     /// <summary>True if the slot's node is in the cluster, even if ECS has been instructed to stop it.</summary>
     public bool IsMember { get; init; }
 
-    /// <summary>Null when the slot has a connected agent, or EC2 could not be read.</summary>
+    /// <summary>
+    /// The state of the slot's instance and volumes. It is set only if the ECS agent is disconnected or the volume is impaired. Null if EC2
+    /// could not be read.
+    /// </summary>
     public SlotMachine? Machine { get; init; }
 
     /// <summary>Advice on giving the slot more memory. Null unless the slot keeps running out of memory.</summary>

@@ -42,7 +42,8 @@ internal sealed partial class CallerWorkflows
 
     private IEnumerable<string> Misplaced => _top == _root ? [] : CallersIn(_root);
 
-    /// <param name="source">Specifies the commit of Quorum's workflows to call. Null leaves the commits unchanged.</param>
+    /// <param name="source">The new template version. The team's workflows are updated to call Quorum's reusable workflows at this
+    /// version's commit. Pass null to keep the commit that they call now.</param>
     public List<FileEdit> Edits(TemplateLock? source)
     {
         var edits = new List<FileEdit>();
@@ -82,7 +83,8 @@ internal sealed partial class CallerWorkflows
         while (top is not null && !Path.Exists(Path.Combine(top, ".git"))) top = Path.GetDirectoryName(top);
         if (top is null || top == root) return root;
 
-        // A repository that ignores this folder, such as a repository in the home directory, is not the cluster's repository.
+        // If the enclosing git repository ignores the cluster's folder, treat that repository as unrelated. An example is a dotfiles
+        // repository in the user's home directory.
         var isIgnored = Git.Run(root, "check-ignore", "--quiet", "build.sh") == 0;
         return isIgnored ? root : top;
     }
@@ -115,8 +117,9 @@ internal sealed partial class CallerWorkflows
         return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
     }
 
-    /// <param name="called">The reusable workflows that workflows at the repository root already call for this cluster.</param>
-    /// <returns>Null when the file stays where it is.</returns>
+    /// <param name="called">The names of Quorum's reusable workflows that are already in use for this cluster. A file that calls one of
+    /// them again is a duplicate, and is not moved.</param>
+    /// <returns>The edit that moves the workflow file to the repository root, or null if the file is not moved.</returns>
     private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
@@ -209,8 +212,9 @@ internal sealed partial class CallerWorkflows
         return text;
     }
 
-    /// <summary>Merges Quorum's changes to a template workflow into the team's workflow of the same name.</summary>
-    /// <param name="edits">Receives the merge result if it needs manual review. The team's text is then returned unchanged.</param>
+    /// <summary>Updates a team's workflow file with the changes between the old and the new version of Quorum's template.</summary>
+    /// <param name="edits">If the merged text needs manual review, it is added to this list as a separate .merge file. The method then
+    /// returns the team's text unchanged.</param>
     private string WithChanges(string file, string text, TemplateLock? source, List<FileEdit> edits)
     {
         var name = Path.GetFileName(file);

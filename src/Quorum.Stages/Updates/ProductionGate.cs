@@ -10,8 +10,8 @@ namespace Quorum.Updates;
 internal static class ProductionGate
 {
     /// <summary>
-    /// The release that introduced the job condition. Update adds the condition only to repositories from before this release. In newer
-    /// repositories, it assumes that the team removed the condition on purpose.
+    /// The Quorum release that added the PRODUCTION_BY_HAND condition to production jobs. Update inserts the condition only when it updates
+    /// from an older release. If a newer repository lacks the condition, the team has presumably removed it on purpose.
     /// </summary>
     public static readonly Version BroughtBy = new(1, 2, 0);
 

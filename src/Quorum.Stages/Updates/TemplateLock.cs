@@ -5,32 +5,37 @@ using Quorum.Foundation;
 namespace Quorum.Updates;
 
 /// <summary>
-/// A lock file with the original text of the files that one Quorum version writes into a repository. The NuGet packages contain the lock
-/// file of the new version, and the repository has that of its current version. <see cref="Update"/> compares the two to distinguish
-/// Quorum's changes from the team's edits.
+/// The content of template.lock.json: the unedited text of the template files, such as build.sh, in one Quorum version. The team's
+/// repository has the old version's lock file, and the NuGet packages have the new version's. <see cref="Update"/> compares the two lock
+/// files to tell Quorum's changes from the team's edits.
 /// </summary>
-/// <param name="Repository">Where the reusable workflows are on GitHub, as owner/name.</param>
-/// <param name="Commit">The commit of these workflows.</param>
-/// <param name="Files">The text of each file by its path, with LF line ends.
-/// In a workflow, placeholders stand for the repository and the commit, so that a new commit does not look like an edit.</param>
+/// <param name="Repository">The GitHub repository with Quorum's reusable workflows, as owner/name.</param>
+/// <param name="Commit">The commit of the reusable workflows.</param>
+/// <param name="Files">The text of each file by its path, with LF line ends. In workflow files, the repository and the commit are replaced
+/// by placeholders, so that a new commit does not count as a change to the file.</param>
 internal sealed partial record TemplateLock(string Repository, string Commit, Dictionary<string, string> Files)
 {
     public const string InRepository = ".nuke/template.lock.json";
 
-    /// <summary>The placeholders that remain in the workflows if Quorum was not packed from a GitHub clone.</summary>
+    /// <summary>
+    /// The placeholders for Quorum's GitHub repository and commit in the template workflows. They stay unfilled if Quorum's NuGet packages
+    /// were not built from a GitHub clone.
+    /// </summary>
     public const string NoRepository = "OWNER/REPOSITORY", NoCommit = "COMMIT";
 
     /// <summary>
-    /// The first release that wrote lock files. This is release 1.1.0, although its lock files and packages are labelled 1.0.0.
+    /// The first Quorum release that wrote template.lock.json. Release 1.1.0 labelled itself 1.0.0, so a lock file that says 1.0.0 really
+    /// comes from 1.1.0.
     /// </summary>
     private static readonly Version FirstWithALock = new(1, 1, 0);
 
     /// <summary>
-    /// Returns true for a workflow file. Workflows are not copied like other files, because their location and calls vary by team.
+    /// Returns true for a GitHub workflow file. Update handles workflows separately from the other template files, because each team may
+    /// keep them in a different folder and call a different commit of Quorum.
     /// </summary>
     public static bool IsWorkflow(string path) => path.StartsWith(".github/workflows/", StringComparison.Ordinal);
 
-    /// <summary>Returns the release that the files come from.</summary>
+    /// <summary>Returns the Quorum release that wrote this lock file.</summary>
     public Version Release()
     {
         var written = Number().Match(Files.GetValueOrDefault("Directory.Build.props", ""));

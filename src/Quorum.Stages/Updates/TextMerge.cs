@@ -24,7 +24,8 @@ internal static class TextMerge
             File.WriteAllText(Path.Combine(folder, "before"), last);
             File.WriteAllText(Path.Combine(folder, "yours"), teams);
 
-            // These files are lists, so keep the lines of both sides. The team's lines come last and take precedence.
+            // In .gitignore and .gitattributes, resolve a conflict by keeping both Quorum's lines and the team's. The team's lines come
+            // last, so they take precedence.
             string[] both = path is ".gitignore" or ".gitattributes" ? ["--union"] : [];
             var conflicts = Git.Run(folder, ["merge-file", .. both, "quorum", "before", "yours"]);
 

@@ -5,9 +5,11 @@ using Quorum.Foundation;
 namespace Quorum.Updates;
 
 /// <summary>
-/// Updates the files created from the template to the version of the Quorum packages, and preserves the team's edits.
+/// Updates the files that Quorum generated in a team's repository, such as build.sh, to match the installed Quorum packages. It preserves
+/// the team's edits.
 /// </summary>
-/// <param name="packaged">The folder with the packages' lock files, or null for the template folder next to the build.</param>
+/// <param name="packaged">The folder with the new version's template.lock.json. The default is the "template" folder next to the build's
+/// executable.</param>
 internal sealed partial class Update(string root, string? packaged = null)
 {
     /// <summary>The Quorum release that is assumed to have created a repository that has no template lock file.</summary>

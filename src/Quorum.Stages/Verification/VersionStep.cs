@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Verification;
 
-/// <summary>The change from the Elasticsearch versions that wrote the data to the version in the settings.</summary>
+/// <summary>An Elasticsearch version change, from the versions that last ran on the cluster's data to the configured version.</summary>
 internal sealed record VersionStep(QuorumSettings Settings, IReadOnlyList<string> Running, bool AreOfKeptVolumes = false)
 {
     private string Wanted => Settings.ElasticsearchVersion;

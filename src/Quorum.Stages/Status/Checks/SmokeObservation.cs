@@ -7,7 +7,7 @@ using ClusterResponses = Quorum.Rollout.Observing.ClusterResponses;
 
 namespace Quorum.Smoke;
 
-/// <summary>Everything that the checks need, read once per attempt.</summary>
+/// <summary>The cluster data that the smoke test checks. It is read again each time the smoke test repeats its checks.</summary>
 public sealed record SmokeObservation
 {
     /// <summary>The maximum number of unassigned replicas to look up in the allocation explain API, which takes one request each.</summary>
@@ -35,7 +35,10 @@ public sealed record SmokeObservation
 
     public required Reading<IReadOnlyList<ShardCopy>> Shards { get; init; }
 
-    /// <summary>The indices mounted from a snapshot. They are queried only if a shard has no replica. Empty if the query fails.</summary>
+    /// <summary>
+    /// The names of the searchable snapshot indices, which need no replicas. The set is left empty if every shard has a replica anyway, or
+    /// if the index settings cannot be read.
+    /// </summary>
     public IReadOnlySet<string> Mounted { get; init; } = new HashSet<string>();
 
     public required Reading<IReadOnlyList<PendingTask>> PendingTasks { get; init; }
@@ -44,7 +47,10 @@ public sealed record SmokeObservation
 
     public required Reading<IReadOnlyList<SnapshotRepository>> Repositories { get; init; }
 
-    /// <summary>The recent snapshots in each repository that the cluster writes to. Most entries do not list their indices.</summary>
+    /// <summary>
+    /// The recent snapshots in each repository that the cluster writes to. For most snapshots only the summary is read, so their list of
+    /// indices is empty.
+    /// </summary>
     public required Reading<IReadOnlyList<SnapshotInfo>> Snapshots { get; init; }
 
     /// <summary>The read error of each repository whose snapshots are missing from <see cref="Snapshots"/>, by repository name.</summary>
@@ -56,13 +62,15 @@ public sealed record SmokeObservation
     /// <summary>For each node address, the subjects of the certificates that have no private key, such as trusted CAs.</summary>
     internal IReadOnlyDictionary<string, string[]> Trusted { get; init; } = new Dictionary<string, string[]>();
 
-    /// <summary>The zone of each node by name, or an empty string if the node has no zone. Another check reports duplicate names.</summary>
+    /// <summary>
+    /// Maps each node name to its zone, or to an empty string if it has none. If two nodes share a name, the first node is used.
+    /// </summary>
     public IReadOnlyDictionary<string, string> Zones =>
         (Nodes.Value ?? []).DistinctBy(node => node.Name).ToDictionary(node => node.Name, node => node.Zone ?? "", StringComparer.Ordinal);
 
     /// <summary>
-    /// Reads the cluster. If the responses do not form a consistent view of one cluster, the nodes and their statistics are marked as
-    /// unreadable.
+    /// Queries the cluster for the data that the smoke test checks. If the responses contradict each other, for example about the cluster
+    /// UUID, <c>Nodes</c> and <c>Stats</c> contain an error instead of data.
     /// </summary>
     public static async Task<SmokeObservation> ReadAsync(
         ElasticsearchClient client, bool tls, DateTimeOffset now, CancellationToken cancellation)
@@ -176,8 +184,8 @@ public sealed record SmokeObservation
     }
 
     /// <summary>
-    /// Reports a 401 from a single node as a problem of that node, instead of throwing. This does not hide a wrong password, which also
-    /// makes the cluster-wide requests throw.
+    /// Awaits a request to one node, and returns a 401 response as that node's error instead of throwing. A wrong password is still
+    /// detected, because other requests, such as the cluster health request, do throw on a 401.
     /// </summary>
     private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
     {
@@ -215,8 +223,8 @@ public sealed record SmokeObservation
         var queued = new HashSet<string>();
         foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
         {
-            // Only the first replicas are checked with the allocation explain API. If they are all queued, assume that the rest are too. A
-            // later check detects any unallocatable replica once the queue is shorter.
+            // Limit the number of allocation explain requests. If all replicas up to the limit are only waiting for their turn to recover,
+            // assume the same of the remaining replicas. If that is wrong, a later check notices once fewer replicas are waiting.
             if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
             queued.Add(copy.ShardName);
@@ -233,7 +241,7 @@ public sealed record SmokeObservation
         }
         catch (ElasticsearchException)
         {
-            // The index may have been deleted in the meantime, in which case the checks run again.
+            // The index may just have been deleted. Treat the replica as not queued; the smoke test then retries with a new shard list.
             return false;
         }
     }

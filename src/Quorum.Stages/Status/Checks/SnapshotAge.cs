@@ -26,7 +26,8 @@ internal sealed record SnapshotAge(string Repository, bool IsInTime, [property: 
     {
         if (seen.Repositories.Value is not { } registered || seen.Snapshots.Value is null) return [];
 
-        // A program that uses Quorum as a library may have given its repository a different name.
+        // Check the snapshot repository named "quorum". If it does not exist, check the other writable repositories except the backup,
+        // because a program that uses Quorum as a library can choose another name.
         var written = registered.Where(each => each.Settings.GetValueOrDefault("readonly") != "true").Select(each => each.Name);
         var others = written.Except([RepositoryGoal.BackupName]).ToList();
         var own = others is [] || others.Contains(RepositoryGoal.DefaultName) ? [RepositoryGoal.DefaultName] : others;
