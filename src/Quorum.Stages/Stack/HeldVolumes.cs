@@ -19,7 +19,7 @@ internal sealed partial class HeldVolumes(StageContext context)
     [GeneratedRegex(@"(?<slot>es-[a-z0-9-]+)-data: .*?(?<code>VolumeModification\w+Exceeded|IncorrectModificationState)")]
     private static partial Regex Refusal { get; }
 
-    /// <returns>True if the failure mentions a volume that EBS had not refused before in this run.</returns>
+    /// <summary>Remembers each volume that EBS refused to modify in a failed update. Returns true if any was not yet known.</summary>
     public bool TryAdd(StackException failure)
     {
         var before = _reasons.Count;

@@ -60,8 +60,8 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
             $"to add the key back to the state, ask an administrator to run {Advice.ProvisionInfra}");
     }
 
-    /// <returns>Null if the key is deleted or access is denied. If the plan then replaces the volumes to use a new key, the check for
-    /// destructive changes refuses the plan.</returns>
+    /// <returns>The KMS key's metadata, or null if the key is deleted or access is denied. Ignoring these errors is safe, because a later
+    /// check refuses any plan that would replace the volumes to use a new key.</returns>
     private async Task<KeyMetadata?> DescribeAsync(string arn)
     {
         try

@@ -14,13 +14,13 @@ namespace Quorum.Provisioning;
 /// <param name="Changes">What was created, changed or removed, for the reports.</param>
 public sealed record ProvisionResult(StageOutcome Outcome, InfraOutputs Outputs, IReadOnlyList<InfraChange> Changes);
 
-/// <summary>Returns the settings to apply, given the slots and volumes that already exist in the stack.</summary>
-/// <param name="present">The current outputs, or null if nothing is provisioned. The list of slots is empty if only volumes remain.</param>
+/// <summary>Returns the profile's settings, extended with the existing slots and volumes that a stack update must not delete yet.</summary>
+/// <param name="present">The stack's outputs, or null if nothing is provisioned. The list of slots is empty if only volumes remain.</param>
 public delegate Task<QuorumSettings> StackKeeping(InfraOutputs? present, CancellationToken cancellation);
 
 /// <summary>
-/// Makes the infrastructure match <c>infra/</c>. It repairs the state, previews the changes, runs the guards, and updates the stack if
-/// anything differs.
+/// Makes the infrastructure match the Pulumi program in <c>infra/</c>. It repairs the Pulumi state, previews the changes, checks that they
+/// are safe, and updates the stack if anything differs.
 /// </summary>
 public sealed class ProvisionStage(
     IClock? clock = null, HttpMessageHandler? handler = null, PlanCheck? check = null, StackKeeping? keep = null)
@@ -32,7 +32,7 @@ public sealed class ProvisionStage(
 
     internal Func<StackClients>? Clients { get; init; }
 
-    /// <summary>Called with a plan that has passed all guards, just before the plan is applied.</summary>
+    /// <summary>Called with a plan that has passed all safety checks, just before the plan is applied.</summary>
     internal PlanCheck? BeforeUpdate { get; init; }
 
     /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster first uses it. Null skips this check.</summary>
@@ -46,12 +46,12 @@ public sealed class ProvisionStage(
 
     internal CompleteWithout IsCompleteWithout { get; init; } = (_, _) => Task.FromResult(false);
 
-    /// <summary>Returns the Quorum version that last recorded a stack update in the deployment state in SSM.</summary>
+    /// <summary>Reads from SSM which Quorum version last updated the stack. Releases before 1.3.0 do not record their version.</summary>
     internal Func<CancellationToken, Task<string?>>? RecordedRelease { get; init; }
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients) { SharesExport = true };
 
-    /// <exception cref="StageException">A guard stopped the plan, or provisioning failed.</exception>
+    /// <exception cref="StageException">A safety check refused the plan, or provisioning failed.</exception>
     public async Task<ProvisionResult> RunAsync(QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: true, progress, cancellation);
@@ -92,7 +92,7 @@ public sealed class ProvisionStage(
         var plan = await GuardedPlanAsync();
         while (plan.Blocked.Count > 0)
         {
-            // Older Pulumi versions stop a preview at a protected resource, so preview and run the guards again after unprotecting it.
+            // Older Pulumi versions stop a preview at a protected resource. Unprotect it, then repeat the preview and the safety checks.
             var lifted = plan.Blocked;
             await stack.UnprotectAsync(lifted.Select(step => step.Urn), cancellation);
             plan = await GuardedPlanAsync();
@@ -132,8 +132,8 @@ public sealed class ProvisionStage(
         }
     }
 
-    /// <summary>Returns what <see cref="RunAsync"/> would change. It changes nothing in the account, the state or the checkout.</summary>
-    /// <exception cref="StageException">A guard would stop the plan.</exception>
+    /// <summary>Returns what <see cref="RunAsync"/> would change, without modifying AWS, the Pulumi state or the repository.</summary>
+    /// <exception cref="StageException">A safety check would refuse the plan.</exception>
     public async Task<IReadOnlyList<InfraChange>> PreviewAsync(
         QuorumSettings settings, IProgress<StageProgress> progress, CancellationToken cancellation) =>
         (await PlanAsync(settings, progress, cancellation)).Changes;
@@ -254,7 +254,7 @@ public sealed class ProvisionStage(
     /// <returns>The plan, with a warning for each loss of data.</returns>
     private async Task<StackPlan> GuardAsync(ClusterStack stack, StackPlan plan, QuorumSettings settings, CancellationToken cancellation)
     {
-        // Report data loss immediately. A guard or a failure may stop this run, and the next run may no longer detect the loss.
+        // Report data loss immediately. This run may fail before it prints its summary, and the next run may no longer detect the loss.
         var recreated = plan.Creates.Select(create => stack.Log.Gone.GetValueOrDefault(create.Urn)).OfType<GraphResource>();
         var losses = await LostData.DescribeAsync([.. recreated], settings.Region, IsCompleteWithout, cancellation);
         if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.NoteRevertByOlderRelease(plan));

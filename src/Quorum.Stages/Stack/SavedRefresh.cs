@@ -6,9 +6,9 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Refreshes and saves the Pulumi state without Quorum's usual drift checks. It then removes other owners' resources and tags from the
-/// state, because Pulumi would treat them as its own. If the run is interrupted before that cleanup, a <see cref="RepairNote"/> in the
-/// state lets the next run finish it.
+/// Runs <c>pulumi refresh</c>, and then cleans up the saved state. The cleanup drops tags that were added outside Quorum and imported
+/// resources that belong to others, because Pulumi would otherwise manage them. If the run is interrupted, a <see cref="RepairNote"/> in
+/// the state lets the next run finish the cleanup.
 /// </summary>
 /// <remarks>The constructor records which tag keys the stack itself has set.</remarks>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
@@ -18,10 +18,11 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     private ResourceGraph Graph => stack.State.Graph;
 
     /// <summary>
-    /// Refreshes only the imported resources and those that an unfinished repair has marked. Clears Pulumi's pending creates.
+    /// Imports resources into the Pulumi state and refreshes them, together with any that an earlier run still had to refresh. Also clears
+    /// Pulumi's pending creates.
     /// </summary>
-    /// <param name="adopted">The resources to import first, each with its id.</param>
-    /// <returns>The imported resources that belong to somebody else.</returns>
+    /// <param name="adopted">The resources to import, each with its id.</param>
+    /// <returns>The resources that were removed from the state again, because they may belong to somebody else.</returns>
     public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
     {
         var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);

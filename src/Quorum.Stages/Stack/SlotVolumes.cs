@@ -62,7 +62,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             yield break;
         }
 
-        // If the volume is attached, advise a new EBS snapshot, because a node may have written data that the original snapshot lacks.
+        // Advise a new EBS snapshot if the volume is attached, because a node may have written to the volume since it was restored.
         var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
         if (snapshot is null)
             yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "

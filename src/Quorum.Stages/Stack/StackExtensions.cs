@@ -11,7 +11,7 @@ internal static class StackExtensions
 {
     extension(StageContext context)
     {
-        /// <summary>The check that the settings suit the AWS account. Null for a local profile, whose account is not shared.</summary>
+        /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster uses it. Null for a local profile.</summary>
         public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
@@ -20,11 +20,16 @@ internal static class StackExtensions
             Facts = context.Facts,
         };
 
-        /// <summary>Checks the account for a command that creates resources before ProvisionInfra has run its own check.</summary>
+        /// <summary>
+        /// Checks an externally managed VPC, KMS key or AMI early, for a command that creates resources before ProvisionInfra runs.
+        /// </summary>
         public Task RequireFitAsync(ResourceGraph? stack, IProgress<StageProgress> progress, CancellationToken cancellation) =>
             stack is null ? Task.CompletedTask : context.Fit!.RequireAsync(stack, progress, cancellation);
 
-        /// <summary>Returns the settings, adjusted to the permissions of the caller's role.</summary>
+        /// <summary>
+        /// Returns the provisioning settings for the caller's IAM role. For example, refresh is off for a role that cannot read the
+        /// resources.
+        /// </summary>
         public async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)
         {
             if (context.Settings.Cloud == CloudKind.Local && context.Aws.Role is null) return context.Settings;

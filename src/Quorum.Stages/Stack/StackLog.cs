@@ -16,13 +16,13 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     private readonly List<(string Name, string Line)> _planned = [];
     private bool _restores;
 
-    /// <summary>The URNs that this run has adopted.</summary>
+    /// <summary>The URNs of the existing resources that this run has imported into the stack.</summary>
     public HashSet<string> Adopted { get; } = [];
 
     /// <summary>The resources that this run found to be missing from the account, by URN.</summary>
     public Dictionary<string, GraphResource> Gone { get; } = [];
 
-    /// <summary>The planned changes, as facts for the report.</summary>
+    /// <summary>The planned changes as rows for the report, such as "resources to create" with the value "3 Volume".</summary>
     public IEnumerable<KeyValuePair<string, string>> Planned =>
         _planned.GroupBy(each => each.Name, each => each.Line, (name, lines) => KeyValuePair.Create(name, string.Join("; ", lines)));
 

@@ -26,7 +26,7 @@ internal sealed class StackPlace(QuorumSettings settings)
                 + "if you meant the cluster that this stack belongs to, correct ClusterName, DeployAccount and DeployRegion");
     }
 
-    /// <param name="known">The recorded location of this cluster's state, or null if unknown.</param>
+    /// <param name="known">The location of this cluster's Pulumi state according to SSM, or null if unknown.</param>
     public void RequireSameHome(StackHome? known)
     {
         if (known?.MayBe(Home) == false)

@@ -11,11 +11,11 @@ using Quorum.Settings;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Records where a cluster's Pulumi state is, and which Pulumi commands are unfinished. The SSM parameter is stored next to the cluster
-/// lock, where all of the cluster's IAM roles may read it.
+/// The SSM parameter that records where a cluster's Pulumi state is, and which Pulumi commands are unfinished. All of the cluster's IAM
+/// roles may read it.
 /// </summary>
-/// <param name="Home">The location of the state. Null if the cluster has no stack, or if only an earlier release has used the
-/// stack.</param>
+/// <param name="Home">The location of the state. Null if the cluster has no stack, or was deployed only by Quorum releases that did not
+/// record the location.</param>
 /// <param name="Runs">The Pulumi commands that have started since the last successful command.</param>
 internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Runs)
 {
@@ -31,8 +31,8 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
             "ssm:GetParameter",
             () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
 
-        // Treat a missing or invalid parameter as empty. StackGuard then relies on the account's resources alone to detect a second stack,
-        // and Quorum removes no stack lock automatically.
+        // It is safe to treat a missing or invalid SSM parameter as empty. Quorum then removes no Pulumi lock automatically, and still
+        // refuses to create a second stack if it finds the cluster's resources in AWS.
         return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 
@@ -62,10 +62,10 @@ internal sealed record StackHome(string Stack, string Backend)
 }
 
 /// <summary>
-/// A Pulumi command that Quorum has started. A lock is matched to the command by time as well as by user and host, because different
-/// machines can have the same name.
+/// A Pulumi command that Quorum has started, recorded so that a later run can recognize a stack lock that the command left behind. The
+/// lock's user, host and time must all match, because host names are not unique.
 /// </summary>
-/// <param name="Runner">The Quorum process, and the command's start time by that machine's clock.</param>
+/// <param name="Runner">The user, host and id of the Quorum process, and the command's start time.</param>
 /// <param name="Place">Identifies where the process ran; see <see cref="Processes.Place"/>.</param>
 /// <param name="Until">The latest time at which the command can have taken the lock.</param>
 internal sealed record EngineRun(StackLock Runner, string Place, bool HeldClusterLock, DateTimeOffset Until)
@@ -80,8 +80,9 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
 
     public EngineRun EndedAt(DateTimeOffset end) => end < Until ? this with { Until = end } : this;
 
-    /// <summary>Returns true if this command took the lock and is no longer running.</summary>
-    /// <param name="holdsClusterLock">True if the caller holds the cluster lock, which means that its previous holder has stopped.</param>
+    /// <summary>Returns true if this command took Pulumi's stack lock and is no longer running.</summary>
+    /// <param name="holdsClusterLock">True if the caller holds Quorum's separate cluster lock. Any run that held the cluster lock earlier
+    /// must then have stopped.</param>
     public bool HasAbandoned(StackLock held, bool holdsClusterLock)
     {
         var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;

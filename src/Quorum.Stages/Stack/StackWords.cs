@@ -12,9 +12,9 @@ internal static class StackWords
     /// <summary>Describes what an update is about to do.</summary>
     public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
-    /// <param name="local">The embedded AWS's report, or null on AWS. The outcome has different fields in the two cases, and programs rely
-    /// on those fields.</param>
-    /// <param name="adopted">The URNs that the run has adopted.</param>
+    /// <summary>Summarizes a stack update. Local and AWS profiles report different fields, which must stay stable for scripts.</summary>
+    /// <param name="local">The embedded AWS's report on its resources, or null for an AWS profile.</param>
+    /// <param name="adopted">The URNs of the resources that the run has imported into the stack.</param>
     public static StageOutcome Of(
         StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)
     {

@@ -10,7 +10,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Deletes a stack's resources, regardless of the settings. Resources that hold data are kept unless the user lists them.
+/// Deletes the resources in a stack's state, whatever the profile currently declares. Resources that hold data are kept unless the user
+/// lists them in <c>--delete-data</c>.
 /// </summary>
 /// <param name="named">The logical names or URNs of the data resources to delete.</param>
 internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> named, IProgress<StageProgress> progress)
@@ -24,8 +25,8 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
     public bool AreNamesChecked { get; init; }
 
     /// <summary>
-    /// The "nothing to delete" outcome for an AWS profile that has no stack, otherwise null. StackGuard has already verified that no
-    /// cluster exists without its stack.
+    /// The "nothing to delete" outcome for an AWS profile that has no stack, otherwise null. If the cluster existed in AWS without a stack,
+    /// an earlier check would have stopped the run.
     /// </summary>
     public StageOutcome? WithoutAStack => stack.State.Exists || Settings.Cloud != CloudKind.Aws
         ? null

@@ -13,9 +13,10 @@ namespace Quorum.Stack;
 internal static class UpdateGuards
 {
     /// <summary>
-    /// Runs all guards. Those that cannot be overridden run first, so that Quorum never suggests a flag for a plan that would fail anyway.
+    /// Runs all safety checks on a plan. Checks that <c>--allow</c> cannot override run first, so that Quorum does not suggest that flag
+    /// for a plan that would be refused anyway.
     /// </summary>
-    /// <exception cref="StageException">A guard stops the plan.</exception>
+    /// <exception cref="StageException">A check refuses the plan.</exception>
     public static void Require(StackPlan plan, ResourceGraph stack, QuorumSettings settings)
     {
         FixedOptions.RequireKeyToStay(stack, settings.Infra);

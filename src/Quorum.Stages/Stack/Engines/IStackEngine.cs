@@ -7,8 +7,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Runs operations on one stack, on Pulumi or on the embedded AWS. The caller makes all decisions. Each call that writes takes the stack's
-/// lock, and reports a failure as a <see cref="StackException"/>.
+/// Runs operations on one stack, through Pulumi or on the embedded AWS. The caller must check that an operation is safe. Each call that
+/// writes takes the stack's lock, and reports a failure as a <see cref="StackException"/>.
 /// </summary>
 internal interface IStackEngine : IDisposable
 {

@@ -4,9 +4,9 @@ using System.Globalization;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// Ensures that a child process receives SIGINT exactly once. Ctrl+C signals the entire process group, including the child, but a cancelled
-/// CI job signals only this process. A signal handler cannot tell which happened, so the signal is forwarded through a helper shell in the
-/// same group. Ctrl+C terminates that shell too, which prevents a second signal.
+/// Ensures that a child process receives SIGINT exactly once, by forwarding the signal through a helper shell. A cancelled CI job signals
+/// only this process, so the shell passes the signal on. Ctrl+C signals the entire process group: the child receives the signal directly,
+/// and the shell exits before it can send a second one. A signal handler alone could not tell these cases apart.
 /// </summary>
 internal sealed class InterruptRelay : IDisposable
 {
@@ -36,7 +36,7 @@ internal sealed class InterruptRelay : IDisposable
         }
         catch (IOException)
         {
-            // The signal that terminated the shell has also reached the child.
+            // Ctrl+C has terminated the helper shell. It has also interrupted the child process, so no signal needs to be forwarded.
         }
         await _shell.WaitForExitAsync();
     }

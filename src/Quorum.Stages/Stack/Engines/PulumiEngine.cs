@@ -8,8 +8,8 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>A stack on AWS, through Pulumi Automation.</summary>
-/// <param name="writes">False for a run that must leave the backend and the checkout as they are.</param>
+/// <summary>Runs stack operations on AWS through Pulumi's Automation API.</summary>
+/// <param name="writes">False for a read-only run, which must not change the Pulumi state or the repository's files.</param>
 internal sealed class PulumiEngine(QuorumSettings settings, bool writes, IProgress<StageProgress> progress, IClock clock) : IStackEngine
 {
     private const string NoColor = "never";

@@ -85,9 +85,9 @@ internal sealed class PulumiEvents
     }
 
     /// <summary>
-    /// Detects drift by comparing a resource's outputs before and after a refresh. Only outputs that have a matching input are compared.
-    /// Other values change even without drift: a refresh rewrites some inputs, and fills in outputs that other resources set, such as a
-    /// role's policies.
+    /// Returns true if a refresh found a new value for one of the resource's configurable properties. The values are read from the outputs,
+    /// because a refresh rewrites some inputs even without drift. Outputs that are not also inputs are ignored, because other resources may
+    /// set them (for example, a role's policies).
     /// </summary>
     private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
     {
@@ -97,7 +97,7 @@ internal sealed class PulumiEvents
         HashSet<string> ValuesOf(JsonElement outputs) => [.. names.SelectMany(name => LeavesOf(name, PulumiExport.At(outputs, name)))];
     }
 
-    /// <summary>Lists each value with its path. Missing and empty values are skipped, and paths do not include array positions.</summary>
+    /// <summary>Flattens JSON into strings such as <c>tags.Name=es-a1</c>. Empty values and array indexes are omitted.</summary>
     private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch
     {
         JsonValueKind.Object => value.EnumerateObject().SelectMany(member => LeavesOf($"{path}.{member.Name}", member.Value)),

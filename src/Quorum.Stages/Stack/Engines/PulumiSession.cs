@@ -9,7 +9,7 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>This profile's stack of the program in <c>infra/</c>, opened through Pulumi Automation.</summary>
+/// <summary>Opens the current profile's stack through Pulumi's Automation API. The Pulumi program is in <c>infra/</c>.</summary>
 internal sealed class PulumiSession(QuorumSettings settings)
 {
     public const string IgnoreTags = "aws:ignoreTags";
@@ -75,13 +75,15 @@ internal sealed class PulumiSession(QuorumSettings settings)
         }
     }
 
-    /// <summary>Converts the settings to Pulumi configuration, with the keys that a user would set manually. No value is secret.</summary>
+    /// <summary>
+    /// Converts the infrastructure options to Pulumi configuration values, such as <c>aws:region</c>. No value is secret.
+    /// </summary>
     /// <param name="ignoredTagsBefore">True if the stack file already has an ignoreTags list, which must then be overwritten.</param>
     public static Dictionary<string, ConfigValue> Configuration(InfraConfig config, bool ignoredTagsBefore = false)
     {
         var values = config.ToKeys().ToDictionary(pair => $"{InfraProgram.Project}:{pair.Key}", pair => new ConfigValue(pair.Value));
         values["aws:region"] = new(config.Region);
-        // The provider refuses to work in any other account.
+        // Make Pulumi's AWS provider reject credentials for any account except the profile's account.
         values["aws:allowedAccountIds"] = new($"[\"{config.AccountId}\"]");
         if (config.IgnoreTags.Count > 0 || ignoredTagsBefore) values[IgnoreTags] = new(IgnoreList(config));
         return values;

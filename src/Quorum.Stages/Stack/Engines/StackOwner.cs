@@ -23,11 +23,11 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
         var pending = Items(export, "pending_operations").Select(operation => At(operation, "resource"));
         var resources = Items(export, "resources").Concat(pending).ToList();
 
-        // A resource that a repair has imported may still turn out to belong to another cluster.
+        // Take the cluster name from resources that the stack created itself. An imported resource may belong to another cluster.
         var ofCreated = resources.Where(resource => !IsAdopted(resource)).Select(ClusterOf).OfType<string>().ToHashSet();
         if (ofCreated.Count > 0) resources.RemoveAll(resource => ClusterOf(resource) is { } other && !ofCreated.Contains(other));
 
-        // Prefer to read the owner from the ECS cluster or a volume, because a team may add resources in other regions.
+        // Read the account and region from the ECS cluster or a volume if possible. Resources that a team adds may be in other regions.
         var witness = resources
             .Where(resource => ClusterOf(resource) is not null)
             .OrderByDescending(resource => Text(resource, "type") == EcsCluster)

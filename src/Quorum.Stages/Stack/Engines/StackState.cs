@@ -5,7 +5,7 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Engines;
 
 /// <summary>The saved state of a stack. Inputs may contain secrets in plain text, so never include them in a message.</summary>
-/// <param name="Graph">The resources and outputs. The outputs may be older or newer than the resources.</param>
+/// <param name="Graph">The stack's resources and outputs. After a failed update, the outputs may not match the resources.</param>
 /// <param name="Pending">The calls that were in progress when a run was killed. AWS may or may not have completed each call.</param>
 internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOperation> Pending)
 {
@@ -17,9 +17,7 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
     /// <summary>Null if no resource in the stack has a cluster tag. Always null on the embedded AWS, which has only one cluster.</summary>
     public StackOwner? Owner { get; init; }
 
-    /// <summary>
-    /// The values that the provider last read from AWS, by URN. Null if the resources' saved inputs already contain these values.
-    /// </summary>
+    /// <summary>Each resource's properties as Pulumi last read them from AWS, by URN. If null, use the resource's inputs instead.</summary>
     public IReadOnlyDictionary<string, JsonElement>? Outputs { get; init; }
 
     public IEnumerable<string> PendingDeletes =>

@@ -159,8 +159,8 @@ internal sealed class Lookup(
         return new(ids);
     }
 
-    /// <returns>The key's description. Null if the key is pending deletion or access is denied. A key that denies access is not the
-    /// cluster's key, whose policy allows this call.</returns>
+    /// <returns>The KMS key's description, or null if the key is pending deletion or access is denied. A denial is safe to ignore when
+    /// searching for the cluster's key, because that key's policy allows DescribeKey.</returns>
     private async Task<string?> DescriptionAsync(string id)
     {
         try

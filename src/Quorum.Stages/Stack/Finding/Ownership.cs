@@ -11,8 +11,8 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     /// <summary>The inputs through which a resource that has no tags refers to its parent resource.</summary>
     private static readonly string[] OwnerInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
 
-    /// <summary>Returns the adopted resources that the last refresh could not confirm as belonging to this cluster.</summary>
-    /// <param name="declared">The stack before the refresh, because a refresh may overwrite the inputs.</param>
+    /// <summary>Returns the resources that were imported by name, but cannot be confirmed to belong to this cluster.</summary>
+    /// <param name="declared">The stack before the last refresh, which may have overwritten the declared inputs.</param>
     public static List<GraphResource> UnprovedIn(StackState state, ResourceGraph declared, string cluster)
     {
         var ownership = new Ownership(state.Graph, cluster);
@@ -20,7 +20,10 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         return [.. foundByName.Where(each => !ownership.IsProved(declared.ByUrn(each.Urn) ?? each, state.AsFound(each.Urn)!))];
     }
 
-    /// <summary>Returns the adopted resources that need a refresh because they were never read or their owner is unconfirmed.</summary>
+    /// <summary>
+    /// Returns the imported resources that still need a refresh: those never read from AWS, and those not yet confirmed to belong to this
+    /// cluster.
+    /// </summary>
     public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster)
     {
         var unread = state.Graph.Resources.Where(each => each.IsAdopted && state.Outputs?[each.Urn].ValueKind != JsonValueKind.Object);

@@ -9,26 +9,28 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// The graph that was last applied to the embedded AWS. It is stored beside the embedded AWS's state, so that both are deleted together.
+/// The Pulumi resources that were last applied to the embedded AWS, as JSON. The file is stored beside the embedded AWS's state, so that
+/// both are deleted together.
 /// </summary>
-/// <param name="Identity">Identity of the input (<see cref="Infra.GraphIdentity"/>); null when unknown.</param>
+/// <param name="Identity">The hash of the Pulumi program and its configuration, or null if unknown.</param>
 internal sealed record AppliedGraph(string Json, string? Identity)
 {
     private const string FileName = "applied-graph.json", IdentityFileName = "applied-graph.identity";
 
-    /// <summary>A run reads the file many times. While its bytes are the same, they are decoded and parsed only once.</summary>
+    /// <summary>Caches the parsed content of applied-graph.json until the file changes, because a run reads it many times.</summary>
     private static Content? _last;
 
     public ResourceGraph Graph => _last is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
 
-    /// <summary>Null when nothing was applied yet.</summary>
+    /// <summary>Reads the resources that were last applied to the embedded AWS. Returns null before the first stack update.</summary>
     public static async Task<AppliedGraph?> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         var file = Path.Combine(settings.LocalFolder, FileName);
         if (!File.Exists(file)) return null;
         var content = ContentOf(file);
         var known = Path.Combine(settings.LocalFolder, IdentityFileName);
-        // The identity does not match when the graph was changed by hand, or when a run was killed between writing the two files.
+        // Ignore applied-graph.identity unless its checksum matches applied-graph.json. The JSON file may have been edited manually, or a
+        // run may have been killed between writing the two files.
         return new(
             content.Json,
             File.Exists(known)
@@ -38,7 +40,10 @@ internal sealed record AppliedGraph(string Json, string? Identity)
                 : null);
     }
 
-    /// <summary>Null on AWS, before the first apply, and for an unreadable file, which LocalDown must still be able to delete.</summary>
+    /// <summary>
+    /// Returns the local cluster's name from applied-graph.json. Returns null for an AWS profile, or if the file is missing or unreadable.
+    /// An unreadable file is not an error, so that LocalDown can still delete it.
+    /// </summary>
     public static string? ClusterName(QuorumSettings settings)
     {
         var file = Path.Combine(settings.LocalFolder, FileName);

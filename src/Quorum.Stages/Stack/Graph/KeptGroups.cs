@@ -5,9 +5,8 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Copies two current properties of each slot's Auto Scaling group into the settings, so that a stack update does not change them. One is
-/// the purchase option (Spot or On-Demand), if the group has an instance. The other is the list of target groups that the team has
-/// attached.
+/// Prevents a stack update from changing two properties of a slot's Auto Scaling group: the target groups that the team has attached, and
+/// the use of Spot while the group has an instance. It copies their current values into the configuration that the update applies.
 /// </summary>
 internal static class KeptGroups
 {
@@ -25,7 +24,7 @@ internal static class KeptGroups
         return Add(settings, stack, groups);
     }
 
-    /// <summary>Reads the groups from the saved state, for a preview that does not query the account.</summary>
+    /// <summary>Reads the Auto Scaling groups from the Pulumi state, for a preview that does not query AWS.</summary>
     public static QuorumSettings AddFromState(QuorumSettings settings, ResourceGraph stack)
     {
         var groups =

@@ -7,7 +7,7 @@ namespace Quorum.Provisioning;
 /// <summary>Limits an embedded AWS to one cluster, because a second cluster would get the same instances and volumes.</summary>
 public static class LocalClusterName
 {
-    /// <summary>Returns the settings with the name of the existing cluster, if there is one.</summary>
+    /// <summary>Returns a copy of the settings whose ClusterName is that of the existing local cluster, if there is one.</summary>
     public static QuorumSettings Adopt(QuorumSettings settings) =>
         AppliedGraph.ClusterName(settings) is { } present ? settings with { ClusterName = present } : settings;
 

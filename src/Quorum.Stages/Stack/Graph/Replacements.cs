@@ -3,8 +3,8 @@ using Quorum.Provisioning;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Compares a resource's old and new inputs to predict whether it must be replaced. This covers only the resource types whose replacement
-/// <see cref="DriftGuard"/> blocks. Only Pulumi's provider has the rules for all types.
+/// Predicts whether Pulumi would replace a resource, by comparing its old and new inputs. It covers only the types that are dangerous to
+/// replace, such as volumes, buckets and the VPC.
 /// </summary>
 internal static class Replacements
 {
@@ -32,10 +32,10 @@ internal static class Replacements
             .Any(input => input == "path" || wanted.Input(input) is not null);
 
     /// <summary>
-    /// Returns true if Pulumi's provider would replace a network load balancer to change its subnets. It does so unless the number of
-    /// subnets grows. <see cref="AreForced"/> omits this rule, because ProvisionInfra avoids the replacement by detaching an old zone's
-    /// subnet directly in AWS.
+    /// Returns true if Pulumi would replace a network load balancer, which happens when its subnets change without growing in number.
     /// </summary>
+    /// <remarks>This rule is not part of <see cref="AreForced"/>, because ProvisionInfra avoids the replacement: it detaches the old subnet
+    /// through the AWS API.</remarks>
     public static bool IsBalancerReplaced(GraphResource? present, GraphResource? wanted)
     {
         if (present is null || wanted?.Text("loadBalancerType") != "network") return false;

@@ -18,8 +18,8 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
     public long Rate => CopyRate.For((long)MiB << 20);
 
     /// <summary>
-    /// The node's recovery bandwidth setting, or null if Elasticsearch's default rate is at least as high. While the setting stays null, a
-    /// change of the volume's throughput does not restart the node.
+    /// The value for <c>node.bandwidth.recovery.*</c>, such as "250mb". Null if it would not make recoveries faster than the default.
+    /// Leaving it unset in that case avoids a needless node restart when the volume's throughput changes.
     /// </summary>
     public string? Setting => Rate > CopyRate.Default ? $"{MiB}mb" : null;
 

@@ -21,8 +21,8 @@ public sealed record Released
     public IReadOnlyCollection<string> Allow { get; init; } = [];
 
     /// <summary>
-    /// True when all declared slots run with their declared roles, so the previous seed hosts and load balancer targets are no longer
-    /// needed.
+    /// True when every slot runs with the node roles that the profile specifies. Until then, a slot whose roles are changing remains a seed
+    /// host or load balancer target if it was one before.
     /// </summary>
     public bool Settled { get; init; }
 }
@@ -118,8 +118,8 @@ public static class SlotKeeping
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // A slot cannot be kept if the new settings leave its zone without a subnet, which can happen in a VPC that Quorum did not create. The
-    // plan would then delete the slot, so the check for destructive changes refuses the plan.
+    // Returns the existing slots that the profile no longer lists, so that the update can keep them. A slot is omitted if its zone no
+    // longer has a subnet, which can happen in an externally managed VPC. DriftGuard then refuses the update, which would delete that slot.
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item

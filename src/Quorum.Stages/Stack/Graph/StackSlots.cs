@@ -13,13 +13,13 @@ internal static class StackSlots
 {
     private static readonly string[] Lists = ["slots", "keptVolumes"];
 
-    /// <returns>Null when the stack has no cluster that could run.</returns>
+    /// <returns>The stack's outputs, or null if the stack has no ECS cluster or no slots.</returns>
     public static InfraOutputs? ClusterOf(ResourceGraph stack) =>
         stack.OfType(AwsTypes.EcsCluster).Any() && Of(stack) is { Slots.Count: > 0 } cluster ? cluster : null;
 
     /// <summary>
-    /// Returns the stack's outputs, corrected to match its resources. A slot counts as existing only if it is in the outputs and has an
-    /// Auto Scaling group. The volume of any other slot is listed as left over from a removed slot.
+    /// Returns the stack's outputs, corrected to match its resources. A slot that has no Auto Scaling group is dropped from the list of
+    /// slots. A volume whose slot is not in that list is reported in <c>KeptVolumes</c>.
     /// </summary>
     /// <returns>Null if the stack has no slots and no slot volumes.</returns>
     public static InfraOutputs? Of(ResourceGraph stack)
@@ -39,7 +39,7 @@ internal static class StackSlots
     /// <summary>Returns the saved outputs without correcting them, or null if no update has produced complete outputs yet.</summary>
     public static InfraOutputs? SavedOutputs(ResourceGraph stack)
     {
-        // An output whose resource has failed is missing or unknown.
+        // If Pulumi failed to create a resource, the stack outputs that depend on it are missing or marked as unknown.
         var outputs = JsonObject.Create(stack.Outputs)!;
         if (outputs["slots"] is not JsonArray) return null;
         foreach (var list in Lists) (outputs[list] as JsonArray)?.RemoveAll(slot => slot is not JsonObject || slot["volumeId"] is null);

@@ -7,8 +7,8 @@ namespace Quorum.Stack.Graph;
 /// <summary>Reads and removes tag keys in a stack's state.</summary>
 internal static class StackTags
 {
-    /// <summary>Returns the tag keys and prefixes that the provider was configured to ignore in the last update.</summary>
-    /// <remarks>Both the provider and the outputs are read, because a failed update may have saved only the provider.</remarks>
+    /// <summary>Returns the tag keys and prefixes that Pulumi was configured to ignore in the last update.</summary>
+    /// <remarks>A failed update may not have saved them in the stack's outputs, so the AWS provider's configuration is read too.</remarks>
     public static List<string> IgnoredBy(ResourceGraph stack)
     {
         var provider = stack.OfType("pulumi:providers:aws").FirstOrDefault(each => each.Name.Split('_')[0] == "default");

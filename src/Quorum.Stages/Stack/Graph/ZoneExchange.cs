@@ -34,7 +34,7 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
            select (zone, place),
     ];
 
-    /// <summary>The zone that is in the stack but no longer in the settings. Null unless there is exactly one such zone.</summary>
+    /// <summary>The zone being replaced: the stack has it, but the profile no longer does. Null if there are none or several.</summary>
     public FormerZone? Former => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
 
     /// <summary>The zones in which slots may remain: the declared zones, followed by the zone that is being replaced.</summary>

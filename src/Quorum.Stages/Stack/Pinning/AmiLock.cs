@@ -14,13 +14,13 @@ public static class AmiLock
 {
     public const string FileName = "infra/ami.lock.json";
 
-    /// <returns>Null when nothing is pinned for the profile in its present region and architecture.</returns>
-    /// <exception cref="Foundation.StageException">The file cannot be used.</exception>
+    /// <returns>The pinned AMI's id, or null if none is pinned for the profile's current region and architecture.</returns>
+    /// <exception cref="Foundation.StageException">infra/ami.lock.json is unreadable or invalid.</exception>
     public static string? AmiFor(QuorumSettings settings) => PinFor(settings)?.Ami;
 
     /// <summary>
-    /// Returns the infrastructure settings with the pinned AMIs, unless amiId is set. Call this as late as possible, because PinAmi may
-    /// update the file earlier in the same run.
+    /// Returns the infrastructure options with the AMIs from infra/ami.lock.json, unless the amiId option is set. Do not cache the result,
+    /// because the PinAmi target may update that file during the run.
     /// </summary>
     public static InfraConfig Pinned(QuorumSettings settings)
     {
@@ -59,12 +59,12 @@ public static class AmiLock
                 + $"to pin a matching AMI, run {Advice.To(AmiPinner.Stage)}"
             : null;
 
-    /// <summary>Replaces the profile's entry and leaves the others as they are.</summary>
-    /// <exception cref="Foundation.StageException">The file cannot be used or written; it is unchanged.</exception>
+    /// <summary>Saves one profile's AMI in infra/ami.lock.json. The entries of other profiles are kept.</summary>
+    /// <exception cref="Foundation.StageException">The file is invalid, or cannot be read or written. It is left unchanged.</exception>
     public static void Write(string root, string profile, PinnedAmi pin) =>
         LockFile.Write(root, FileName, new SortedDictionary<string, PinnedAmi>(Read(root), StringComparer.Ordinal) { [profile] = pin });
 
-    /// <returns>Null for an unknown type.</returns>
+    /// <returns><c>arm64</c> or <c>x86_64</c>, or null for an unknown instance type.</returns>
     public static string? ArchitectureOf(string instanceType) =>
         InstanceTypes.Find(instanceType) is { } type ? type.Arm ? "arm64" : "x86_64" : null;
 

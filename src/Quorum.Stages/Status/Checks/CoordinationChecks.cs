@@ -6,7 +6,7 @@ using static Quorum.Smoke.Finding;
 
 namespace Quorum.Status.Checks;
 
-/// <summary>The master, who elects it, and what an interrupted run may have left behind.</summary>
+/// <summary>Smoke checks for the elected master, the voting configuration, and temporary settings left by an interrupted run.</summary>
 internal static class CoordinationChecks
 {
     private const string Enable = "cluster.routing.allocation.enable";
@@ -58,7 +58,10 @@ internal static class CoordinationChecks
                 $"nothing in the queue is older than {MaxPendingTask.TotalSeconds:0} s"))),
     ];
 
-    /// <summary>A roll holds allocation at primaries, and a drain signs the names that it excludes. All else is the team's.</summary>
+    /// <summary>
+    /// Finds the allocation settings that Quorum has left behind: <c>allocation.enable: primaries</c> from a roll, and nodes that Quorum
+    /// excluded in order to drain them. Other routing settings belong to the team, and do not fail the check.
+    /// </summary>
     private static Finding LeftoverSettings(ClusterSettings settings)
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
@@ -88,7 +91,7 @@ internal static class CoordinationChecks
         return Of(
             [
                 .. voters.Except(masters).Select(id => $"{NameOf(id, nodes)} votes but is not a master-eligible node of the cluster"),
-                // With an even number Elasticsearch leaves one out on purpose, to avoid a tie.
+                // With an even number of master-eligible nodes, Elasticsearch gives one of them no vote, to avoid a tie.
                 .. missing.Count > (masters.Count % 2 == 0 ? 1 : 0)
                     ? [$"{string.Join(", ", missing)} should vote but {(missing.Count == 1 ? "does" : "do")} not"]
                     : Array.Empty<string>(),

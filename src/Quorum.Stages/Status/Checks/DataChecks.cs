@@ -8,7 +8,7 @@ using Finding = Quorum.Smoke.Finding;
 
 namespace Quorum.Status.Checks;
 
-/// <summary>Whether every shard has its copies, where they belong and with room to recover.</summary>
+/// <summary>Smoke checks for cluster health, the spread of shard copies across zones, and free disk space.</summary>
 internal static class DataChecks
 {
     private const string Attributes = "cluster.routing.allocation.awareness.attributes";
@@ -26,7 +26,8 @@ internal static class DataChecks
                 + $"by zone. Then run {Advice.Status}",
             (seen, expected) => seen.Nodes.Judge(_ => seen.Shards.Judge(copies => TwoZones(copies, seen, expected))))
         {
-            // Only a person can fix an index without replicas. A copy that starts or moves may be in place soon.
+            // Retry this check only for shards that have replicas, which may still be starting or relocating. Waiting cannot fix an index
+            // without replicas.
             Settles = seen => seen.Shards.Value is not { } copies
                 || copies.GroupBy(copy => copy.ShardName).Any(shard => shard.Count() > 1 && Zones(shard, seen.Zones) < 2),
         },
@@ -58,14 +59,16 @@ internal static class DataChecks
                 + $"initializing{(missing.Count > 0 ? $": {Some(missing)}" : "")}");
     }
 
-    /// <summary>Returns the shards that lack copies if all of them are being made, and otherwise none.</summary>
+    /// <summary>
+    /// Returns the new shards whose copies are still being created. Returns an empty list if any other shard is missing a copy.
+    /// </summary>
     public static List<string> OnlyNewShards(IEnumerable<ShardCopy> copies)
     {
         var lacking = copies.GroupBy(copy => copy.ShardName).Where(shard => !shard.All(copy => copy.Serves)).ToList();
         return lacking.TrueForAll(IsBeingMade) ? lacking.ConvertAll(shard => shard.Key) : [];
     }
 
-    /// <summary>A rollover, a shrink or a restore makes shards whose copies take time. Such a shard has lost nothing.</summary>
+    /// <summary>Returns true if a shard lacks copies only because it is new, for example after a rollover, a shrink or a restore.</summary>
     private static bool IsBeingMade(IEnumerable<ShardCopy> shard) =>
         shard.Any(copy => copy.State == ShardState.Initializing || copy.IsQueued) && shard.All(copy => copy.Serves || copy.IsNew);
 
@@ -89,7 +92,10 @@ internal static class DataChecks
     private static string Some(List<string> all) =>
         string.Join(", ", all.Take(ShardsShown)) + (all.Count > ShardsShown ? $" and {all.Count - ShardsShown} more" : "");
 
-    /// <summary>Like Elasticsearch, this counts a moving copy at its target: another may have entered the zone that it leaves.</summary>
+    /// <summary>
+    /// Counts the zones that have an active copy of a shard. As in Elasticsearch, a relocating copy counts toward its destination zone,
+    /// because its source zone may already have received another copy.
+    /// </summary>
     private static int Zones(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
         .Where(copy => copy.Serves)
         .Select(copy => zones.GetValueOrDefault(copy.TargetName ?? copy.NodeName ?? "", ""))

@@ -10,16 +10,19 @@ using Finding = Quorum.Smoke.Finding;
 
 namespace Quorum.Status.Checks;
 
-/// <summary>The nodes' machines, certificates and snapshots, and what Elasticsearch says of itself.</summary>
+/// <summary>Smoke checks for the nodes' hosts, certificates and snapshots, and for Elasticsearch's health report.</summary>
 internal static class HostChecks
 {
-    /// <summary>Minimum of Elasticsearch's bootstrap check. The slots have 1048576.</summary>
+    /// <summary>The lowest <c>vm.max_map_count</c> that Elasticsearch's bootstrap check accepts. Quorum sets 1048576.</summary>
     private const int LeastMapCount = 262_144;
 
-    /// <summary>Nodes answer one call nearly at the same time. A larger difference means that a clock is not synchronised.</summary>
+    /// <summary>The allowed clock difference between nodes. All clocks are read with one request, at nearly the same moment.</summary>
     private static readonly TimeSpan SkewBetweenNodes = TimeSpan.FromSeconds(10);
 
-    /// <summary>Includes the time of a request through RunCommand. AWS refuses signatures that are off by 5 minutes.</summary>
+    /// <summary>
+    /// The allowed clock difference between this machine and the nodes. It leaves time for a slow request through SSM Run Command, but
+    /// stays below the 5 minutes at which AWS rejects request signatures.
+    /// </summary>
     private static readonly TimeSpan SkewToUs = TimeSpan.FromMinutes(2);
 
     private static readonly TimeSpan MinCertificateLeft = TimeSpan.FromDays(30);
@@ -56,7 +59,7 @@ internal static class HostChecks
                 [.. Failing(report, seen).Select(pair => Describe(pair.Key, pair.Value))],
                 $"{report.Indicators.Count} indicators, none yellow or red{(Bad(report).Any() ? " except because of new shards" : "")}")))
         {
-            // Only a person can fix a full disk or a failing policy.
+            // Do not retry this check for a full disk, a failing ILM or SLM policy, or a damaged repository. Waiting cannot fix those.
             Settles = seen => seen.HealthReport.Value is not { } report
                 || Bad(report).Any(pair => pair.Key is not ("disk" or "slm" or "ilm" or "repository_integrity")),
             BetterRemedy = (seen, expected) => seen.HealthReport.Value is { } report && Failing(report, seen) is [_, ..] failing
@@ -97,7 +100,8 @@ internal static class HostChecks
                 $"locked on {asked.Count} nodes");
     }
 
-    // Elasticsearch does not report the value. But unless transport is bound to loopback only, it refuses to start below its limit.
+    // Elasticsearch does not report vm.max_map_count, but a node refuses to start if the value is too low. A running node therefore proves
+    // that the value is high enough, unless it skips the bootstrap checks (for example, when it listens only on loopback).
     private static Finding MaxMapCount(IReadOnlyList<NodeInfo> nodes)
     {
         var unproven = nodes.FirstOrDefault(node =>
@@ -139,8 +143,8 @@ internal static class HostChecks
     }
 
     /// <summary>
-    /// A node does not tell how long the team's own certificate was made for, so only the list of all that ends can
-    /// warn of that one.
+    /// Returns how long a certificate must remain valid to pass the check. An HTTPS certificate that the team supplies fails only once it
+    /// has expired, because it may be short-lived by design. ExpiryReader provides the advance warning for that certificate.
     /// </summary>
     private static TimeSpan LeastLeft(CertificateInfo certificate) =>
         certificate.Path.EndsWith("https.crt", StringComparison.Ordinal) ? TimeSpan.Zero : MinCertificateLeft;
@@ -148,7 +152,7 @@ internal static class HostChecks
     private static Finding InTime(List<SnapshotAge> ages) =>
         Of([.. ages.Where(age => !age.IsInTime).Select(age => age.Text)], string.Join("; ", ages.Select(age => age.Text)));
 
-    // An indicator is unknown when it has nothing to check, e.g. without a repository.
+    // A health indicator with the status "unknown" is not a failure. It has nothing to check, e.g. when no snapshot repository exists.
     private static IEnumerable<KeyValuePair<string, HealthIndicator>> Bad(HealthReport report) =>
         report.Indicators.Where(pair => pair.Value.Status is HealthStatus.Yellow or HealthStatus.Red);
 
@@ -156,7 +160,8 @@ internal static class HostChecks
         indicator is { Key: "shards_availability", Value.Status: HealthStatus.Yellow }
         && DataChecks.OnlyNewShards(seen.Shards.Value ?? []).Count > 0;
 
-    // A node that cannot be reached fails one-cluster-uuid, and new certificates would not bring it back.
+    // Skip the certificate check if an unreachable node prevents listing the certificates. Advice to renew them would be misleading, and
+    // the one-cluster-uuid check already reports that node.
     private static Finding Expiry(SmokeObservation seen)
     {
         var isANodeAway = seen.Roots.Values.Any(root => root.Error is not null);
