@@ -1,6 +1,6 @@
 namespace Quorum.Running;
 
-/// <summary>What a command changes. The runner uses this value to choose the command's preconditions.</summary>
+/// <summary>What a command changes. This determines what Quorum does before the command, such as taking the cluster's lock.</summary>
 internal enum Effect
 {
     /// <summary>The command is read-only and may run at the same time as any other command.</summary>

@@ -10,11 +10,11 @@ using Quorum.Settings;
 namespace Quorum.Pipeline;
 
 /// <summary>
-/// What a stage's own code let through because it can happen in any line: nobody answers, or the answer is no. Said with the way out.
+/// Adds an explanation and advice to errors that any stage can encounter, such as a lost connection or a refused request.
 /// </summary>
 public static class LostConnection
 {
-    /// <returns>The failure with its way out; <paramref name="error"/> itself where it is none of a connection.</returns>
+    /// <returns>An error with advice for the user, or <paramref name="error"/> unchanged if there is no advice to add.</returns>
     public static Exception Explain(Exception error, QuorumSettings settings)
     {
         ArgumentNullException.ThrowIfNull(error);

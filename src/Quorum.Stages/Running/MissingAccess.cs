@@ -38,8 +38,8 @@ public static class MissingAccess
     };
 
     /// <summary>
-    /// Detects a credentials error by its text. Errors from rolls, checks and Pulumi contain AWS's response only as text, and their advice
-    /// wrongly suggests a missing permission. The error's message is kept, and only its advice is replaced.
+    /// Searches an error's message for signs of missing or expired AWS credentials. Some errors, such as Pulumi's, contain AWS's response
+    /// only as text. On a match, returns the same message with advice on how to get credentials.
     /// </summary>
     private static StageException? ByItsText(Exception error)
     {

@@ -10,7 +10,9 @@ internal sealed class RunResults
 {
     private readonly ConcurrentDictionary<Type, object?> _results = [];
 
-    /// <summary>The settings for all later commands, completed with values from the embedded AWS.</summary>
+    /// <summary>
+    /// The profile's settings, plus values that the embedded AWS reports, such as the base image. Later commands use them.
+    /// </summary>
     public QuorumSettings? Settings { get; set; }
 
     /// <summary>A message that names the other run, if this run was blocked because another run is changing the cluster.</summary>

@@ -25,7 +25,9 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     public IClock Clock => field ??= new PollingClock(clock, () => Facts);
 
-    /// <summary>The clock for delays that do not poll the cluster, such as waiting for the response to a single request.</summary>
+    /// <summary>
+    /// A clock for request timeouts and similar waits. Unlike <c>Clock</c>, it does not clear cached responses after a delay.
+    /// </summary>
     internal IClock PlainClock => clock;
 
     internal Facts Facts => Aws.Facts;
@@ -46,7 +48,9 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     internal RecordStore Records => new(Aws.Ssm, Settings.ParameterPath);
 
-    /// <summary>The removals that were shown to the user before the run began. The user's confirmation covers only these.</summary>
+    /// <summary>
+    /// Everything that Quorum told the user this deployment would remove. The user's confirmation covers no other removal.
+    /// </summary>
     internal HashSet<string> ListedRemovals { get; } = [];
 
     internal WorkStore UnderWay => new(Aws.Ssm, Settings.ParameterPath);
@@ -67,7 +71,10 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
 
     internal void Forget<T>() => _parts.TryRemove(typeof(T), out _);
 
-    /// <summary>Finds this checkout's embedded AWS, replaces it if it is outdated, and resolves <see cref="Settings"/>.</summary>
+    /// <summary>
+    /// Connects to this checkout's embedded AWS, and replaces it if it is outdated. Then adds the values that it reports, such as the base
+    /// image, to <see cref="Settings"/>.
+    /// </summary>
     /// <returns>True if the embedded AWS was replaced.</returns>
     internal async Task<bool> ReachLocalCloudAsync(CancellationToken cancellation)
     {
@@ -96,7 +103,10 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
         return running is null || process.IsOutdated(running) ? null : running;
     }
 
-    /// <summary>Resolves <see cref="Settings"/> if the embedded AWS is running. Starts nothing, so a dry run can call it.</summary>
+    /// <summary>
+    /// Adds the values that a running embedded AWS reports, such as the base image, to <see cref="Settings"/>. Never starts the embedded
+    /// AWS, so it is safe in a dry run.
+    /// </summary>
     internal async Task ResolveSettingsAsync(CancellationToken cancellation)
     {
         if (Settings.Cloud != CloudKind.Local || _areSettingsResolved) return;

@@ -19,7 +19,10 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
         return !isNeeded;
     }
 
-    /// <summary>Deletes the removed settings that no service needs any more, and names them in the outcome.</summary>
+    /// <summary>
+    /// Deletes the SSM parameters of secure settings that the user has removed, unless an ECS service still refers to them. Lists the
+    /// deleted parameters in the stage's result.
+    /// </summary>
     public async Task<StageOutcome> FinishAsync(StageOutcome outcome, CancellationToken cancellation)
     {
         var parameters = await _removals.ParametersAsync(cancellation);

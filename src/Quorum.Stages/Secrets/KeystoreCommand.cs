@@ -33,7 +33,7 @@ internal sealed partial record KeystoreCommand(
 
     private string Entry => $"{KeystoreSetting} of {Kind.Name}";
 
-    // The value may come from a pipe, which can be read only once.
+    // Cache the content: --keystore-file may be a pipe, which can be read only once.
     private byte[] Content => field ??= ReadFile();
 
     public override void Check()

@@ -5,16 +5,16 @@ using Quorum.Pipeline;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// Restores a lost copy of an application's password from the other copy. SSM stores the password twice: in the login parameter and under
-/// the user's name.
+/// Recreates a deleted SSM parameter that held an application's password. Each password is stored twice, under <c>logins/</c> and under
+/// <c>users/</c>, so the remaining parameter supplies the value.
 /// </summary>
 internal static class LoginCopies
 {
     /// <summary>
-    /// Returns the deleted password parameters that can be restored from a second copy in SSM. If an application alternates between two
-    /// Elasticsearch users, its login parameter cannot be restored, because nothing else records which user is current.
+    /// Returns the deleted password parameters that can be recreated from their duplicates in SSM. A deleted <c>logins/shop</c> is left out
+    /// if both <c>users/shop-a</c> and <c>users/shop-b</c> exist, because Quorum cannot tell which of the two it duplicated.
     /// </summary>
-    /// <param name="halfChanged">Accounts to ignore, because an unfinished command is still changing their parameters.</param>
+    /// <param name="halfChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
     public static IEnumerable<(string Account, string Lost)> Missing(
         SecretNames names, IReadOnlySet<string> there, IReadOnlyList<string> halfChanged)
     {
@@ -28,7 +28,7 @@ internal static class LoginCopies
         }
     }
 
-    /// <summary>Returns the accounts that an unfinished command is changing.</summary>
+    /// <summary>Returns the names of the Elasticsearch logins, such as "shop", that an unfinished command is changing.</summary>
     public static async Task<IReadOnlyList<string>> HalfChangedAsync(
         StageContext context, CancellationToken cancellation)
     {

@@ -76,8 +76,8 @@ internal static class LossAdvice
         name.StartsWith($"{names.Path}/{KibanaComponent.Name}/", StringComparison.Ordinal);
 
     /// <summary>
-    /// Returns true if a new task definition would no longer refer to the lost SSM parameter. This applies to a Kibana token, which a
-    /// deployment replaces, and to a secure setting of the team, which may have been deleted on purpose.
+    /// Returns true if the next deployment does not need the deleted SSM parameter. There are two cases: a deleted Kibana token is replaced
+    /// with a new token, and a deleted user-defined secure setting is left out of the new task definition.
     /// </summary>
     private static bool IsReplacedByARevision(SecretNames names, string name) =>
         IsOfKibana(names, name) ? name.Split('/') is [.., "tokens", _] : SecureSettings.IsOfTheTeam(names, name);

@@ -79,8 +79,8 @@ internal sealed record LostParameters(
     }
 
     /// <summary>
-    /// Returns the lost SSM parameters of Quorum's own Elasticsearch users. If an Elasticsearch role has neither an active user nor a
-    /// password, nothing is reported: the role is treated as new, and the next deployment creates its first user.
+    /// Returns the missing SSM parameters of the logins that Quorum itself uses for Elasticsearch. A login with no parameters at all is not
+    /// reported: it counts as new, and the next deployment creates it.
     /// </summary>
     private static async Task<List<string>> OfOwnUsersAsync(
         SecretStore store, SecretNames names, IReadOnlySet<string> there, CancellationToken cancellation)

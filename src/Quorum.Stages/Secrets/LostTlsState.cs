@@ -3,7 +3,10 @@ using Amazon.ECS.Model;
 
 namespace Quorum.Secrets;
 
-/// <summary>Reconstructs a deleted <c>tls/state</c> parameter from the certificates in SSM and the slots' revisions.</summary>
+/// <summary>
+/// Rebuilds the deleted SSM parameter <c>tls/state</c>, which records which certificates are in use. The information comes from the slots'
+/// task definitions and the certificates in SSM.
+/// </summary>
 internal static class LostTlsState
 {
     /// <param name="hasNextCa">True if a CA rotation is in progress and has not finished its second roll, which installs the new

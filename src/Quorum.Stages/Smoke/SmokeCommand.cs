@@ -96,7 +96,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         };
         var testing = stage.TestAsync(expected with { Version = version }, ExpectAgainAsync, run.Progress, run.Cancellation);
 
-        // Read the expiry dates while the checks are still looking for a node, so that both requests share one SSM command on the bastion.
+        // Read the expiry dates (of certificates, for example) in parallel with the checks. Parallel requests can share one SSM command on
+        // the bastion.
         var expiries = new ExpiryReader(cluster).ReadAsync(run.Cancellation);
         var result = await testing;
         if (cluster.Kibana is { } kibana)

@@ -30,7 +30,8 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
 
     public async Task<StageOutcome> RunAsync(ProvisionedCluster cluster)
     {
-        // A roll may finish while the checks run, so the lock is read both before and after the checks.
+        // Read the cluster's lock before the checks as well as after them. Another run's roll could make a check fail, and then release the
+        // lock before the checks finish.
         var holder = await _other.HolderAsync(run.Cancellation);
         try
         {
@@ -48,7 +49,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
 
         await WaitForOtherRunAsync(holder);
 
-        // The other run may have changed the slots and the commit.
+        // Discard the cached description of the cluster, because the run that this test waited for may have deployed changes.
         run.Results.Found = null;
         return await RunAsync(await run.AnnounceDeployedClusterAsync());
     }
@@ -59,7 +60,10 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
         return outcome.With([.. Deployed(), .. await ReadRoomAndDriftAsync(cluster)]);
     }
 
-    /// <summary>Returns the highest deployed version. All nodes should run it, because a halted upgrade cannot be rolled back.</summary>
+    /// <summary>
+    /// Returns the Elasticsearch version that the test expects on every node. If an upgrade stopped halfway, this is the newer version,
+    /// because nodes cannot be downgraded.
+    /// </summary>
     private async Task<string> DeployedVersionAsync()
     {
         var versions = await run.Context.DeployedImages.VersionsAsync(run.Cancellation);

@@ -4,8 +4,9 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Takes a new snapshot if a node restart left the last snapshot partial. A roll normally waits for running snapshots, but not if it is a
-/// rollback or if backups run without a pause. A snapshot can also begin between the roll's last check and a node's stop.
+/// Takes a new snapshot if a roll restarted a node during a snapshot and left that snapshot partial. A roll normally waits for a running
+/// snapshot, but there are three exceptions: the roll is a rollback, backups run back to back, or the snapshot starts just before the node
+/// stops.
 /// </summary>
 internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
 {

@@ -13,10 +13,10 @@ internal static partial class WordWrap
     /// <summary>One word of a shell command, which may have spaces inside quotes.</summary>
     private const string Word = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|\S)+)""";
 
-    /// <summary>A space that does not follow the end of a clause.</summary>
+    /// <summary>Matches a space inside a command. A space after a comma, semicolon, full stop or colon ends the command instead.</summary>
     private const string Space = "(?<![,;.:]) ";
 
-    /// <summary>Quorum's command ends before the first word that is not a target, a path, an option or an option's value.</summary>
+    /// <summary>Matches a Quorum command in a message: <c>./build.sh</c> with its targets, paths, options and option values.</summary>
     private const string OwnCommand =
         $@"\./build\.sh\S*(?:{Space}(?:(?:Docs|Curl|--[a-z-]+) (?!--){Word}|(?=[-A-Z/'<>|&]){Word}|(?<=[<>|&] ){Word}))*";
 
@@ -64,7 +64,10 @@ internal static partial class WordWrap
         yield return row;
     }
 
-    /// <summary>Aligns a continuation line with the text after an arrow or a branch, and continues a tree's vertical lines.</summary>
+    /// <summary>
+    /// Returns the prefix for the continuation rows of a wrapped line. For example, a line that starts with "├─ " continues with "│" and
+    /// two spaces.
+    /// </summary>
     private static string ContinuationOf(string margin) => string.IsNullOrWhiteSpace(margin)
         ? margin + Indent
         : string.Concat(margin.Select(mark => mark is '│' or '├' ? '│' : ' '));

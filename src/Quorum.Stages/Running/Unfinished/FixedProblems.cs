@@ -17,10 +17,13 @@ internal enum FixedProblems
     /// <summary>The command recovers slots, including slots that fail because of their latest task definition revision.</summary>
     AnySlots,
 
-    /// <summary>The command finishes a rotation, and starts stopped slots if the cluster responds.</summary>
+    /// <summary>The command finishes rotating the secrets. It also starts stopped slots if the cluster responds.</summary>
     RotatedSlots,
 
-    /// <summary>The command makes the wiped slot join, and starts stopped slots if the cluster responds.</summary>
+    /// <summary>
+    /// The command returns a slot to the cluster after WipeSlot has erased the slot's data. It also starts other stopped slots if the
+    /// cluster responds.
+    /// </summary>
     WipedSlot,
 
     DrillDamage,

@@ -27,14 +27,15 @@ internal static class Overlaps
     }
 
     /// <summary>
-    /// Returns true if both commands refer to the same move. With <c>--move-give-up</c>, an omitted option matches any value.
+    /// Returns true if two MoveIn commands migrate the same indices from the same source. A command that abandons the migration
+    /// (<c>--move-give-up</c>) also matches if it omits the source or the indices.
     /// </summary>
     public static bool IsTheSameMove(Advice arriving, WorkRecord earlier) => MoveOptions.All(option =>
         Agree(arriving, earlier, option) || (ValueOf(arriving, GiveUp) is not null && ValueOf(arriving, option) is null));
 
     /// <summary>
-    /// Returns true if the new round of a move completes the work of an interrupted round. Normally any later round counts. If the
-    /// interrupted round had <c>--move-last</c>, the new round must have that option too.
+    /// Returns true if a new MoveIn command finishes the work of an interrupted one. Both must belong to the same migration. If the
+    /// interrupted command had <c>--move-last</c>, the new command must have that option too.
     /// </summary>
     public static bool IsALaterRound(Advice arriving, WorkRecord earlier)
     {

@@ -35,8 +35,8 @@ internal static class TypedOptions
     }
 
     /// <summary>
-    /// Returns the settings that determine this run's target state. <c>--skip-rules</c> and <c>--allow</c> are omitted, because whoever
-    /// resumes the run must decide again whether to override a safety check.
+    /// Returns the command-line options to save, so that a resumed run makes the same change. <c>--skip-rules</c> and <c>--allow</c> are
+    /// not saved, because whoever resumes the run must decide again whether to override a safety check.
     /// </summary>
     public static IReadOnlyList<WorkOption> Of(QuorumSettings settings, Advice command)
     {

@@ -99,8 +99,9 @@ internal static class UnfinishedWorkRules
     private static WorkKind? KindOf(WorkRecord work) => Table.FirstOrDefault(kind => kind.Commands.Contains(work.Command));
 
     /// <summary>
-    /// Returns the rules for an interrupted command that changes a login. A login alternates between two Elasticsearch users, and after an
-    /// interruption Quorum cannot know which user the clients use. Rotating or retiring the login is therefore refused.
+    /// Returns the rules that apply after a login command, such as Application, was interrupted. Each login has two Elasticsearch users,
+    /// and a password rotation moves clients from one to the other. After an interruption, Quorum cannot know which user the clients have,
+    /// so it refuses the actions "rotate" and "retire".
     /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
         Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),

@@ -49,7 +49,7 @@ internal sealed class Work
     /// <summary>Shows a message to the user.</summary>
     public Action<string> Say { get; set; } = _ => { };
 
-    /// <summary>Returns the unfinished entries that this command handles in the specified way.</summary>
+    /// <summary>Returns the unfinished earlier commands that get the specified handling, e.g. all those that this run resumes.</summary>
     public IReadOnlyList<WorkRecord> HandledAs(WorkHandling how) => [.. _byHandling[how]];
 
     /// <summary>

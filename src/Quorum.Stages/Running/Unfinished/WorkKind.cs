@@ -2,9 +2,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>A row of <see cref="UnfinishedWorkRules"/>.</summary>
-/// <param name="Commands">The targets under which the work is recorded.</param>
-/// <param name="Again">The manual's description of what a second run does.</param>
+/// <summary>The rules for one kind of unfinished command. It is a row in <see cref="UnfinishedWorkRules"/>.</summary>
+/// <param name="Commands">The unfinished commands that the rules apply to, e.g. Deploy.</param>
+/// <param name="Again">Text for the manual that says what happens if the user runs the unfinished command again.</param>
 internal sealed record WorkKind(string[] Commands, string Again, FixedProblems Fixes, params WorkHandlingRule[] Rules);
 
 /// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>

@@ -3,11 +3,11 @@ using System.Text.RegularExpressions;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Decides which aliases a restored index gets, so that existing aliases stay unchanged. The aliases in a snapshot cannot be read before
-/// the restore, so the decision is based on names. If an alias now points to a successor of the index, such as shop-v2 for shop-v1, the
-/// index is restored without aliases. Any other index is restored with its aliases, and then removed from the aliases that were already in
-/// use.
+/// Decides whether an index is restored with its aliases. The goal is to leave aliases that are in use unchanged. For example, if an alias
+/// now points to shop-v2, then shop-v1 is restored without aliases. An index with no such successor is restored with its aliases, and then
+/// removed from any alias that was already in use.
 /// </summary>
+/// <remarks>Successors are recognized by their names, because a snapshot's aliases cannot be read before the restore.</remarks>
 /// <param name="today">The indices and data streams that each alias currently points to.</param>
 /// <param name="restored">The indices and data streams to restore.</param>
 internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> today, IReadOnlySet<string> restored)
@@ -54,8 +54,8 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         var stem = Stem(name);
         return [.. _inUse.Where(alias => HasMoved(alias.Key, alias.Value)).Select(alias => alias.Key)];
 
-        // An alias with a number, such as t2 on index tenant-2, belongs to that index alone. Do not treat it as an alias that has moved
-        // from tenant-1 to a successor.
+        // Similar names do not always mean versions of one index: tenant-2 does not replace tenant-1. A digit in the alias, such as t2, is
+        // taken as a sign that the indices are unrelated.
         bool HasMoved(string alias, string[] holders)
         {
             var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);

@@ -13,7 +13,8 @@ internal sealed class DrillChoice(
     ElasticsearchClient client, IReadOnlyList<IndexSettings> indices, IReadOnlyDictionary<string, string[]> streams)
 {
     /// <summary>
-    /// How many candidate indices are counted exactly in one batch. The drill uses the best candidate, and the others are fallbacks.
+    /// How many indices a restore drill queries for their document count at a time. The drill restores the most suitable of these indices,
+    /// and keeps the others as fallbacks.
     /// </summary>
     private const int ShortList = 4;
 
@@ -81,9 +82,8 @@ internal sealed class DrillChoice(
     }
 
     /// <summary>
-    /// Sorts the candidates for a restore drill, best first. Indices small enough for a checksum come first: those that receive no writes
-    /// before the others, and larger before smaller. The remaining indices can only be compared by document count, and follow with the
-    /// smallest first.
+    /// Sorts indices by how well they suit a restore drill, best first. The best index is small enough to verify by checksum, is not a data
+    /// stream's write index, and has as many documents as possible. Indices that are too large for a checksum follow, smallest first.
     /// </summary>
     internal static List<DrillSubject> InOrder(IEnumerable<DrillSubject> subjects) =>
     [

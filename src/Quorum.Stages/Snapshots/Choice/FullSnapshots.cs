@@ -9,7 +9,9 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal static partial class FullSnapshots
 {
-    /// <summary>The maximum number of snapshots whose indices are loaded. A script without a policy may have taken hundreds.</summary>
+    /// <summary>
+    /// The maximum number of snapshots whose index lists are loaded. A user's own backup script may have taken hundreds of snapshots.
+    /// </summary>
     private const int MostOpened = 10;
 
     /// <summary>
@@ -34,9 +36,8 @@ internal static partial class FullSnapshots
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
 
     /// <summary>
-    /// Reads the input for <see cref="Newest"/>: all snapshots back to Quorum's newest full snapshot. For a snapshot policy that Quorum
-    /// does not manage, only the newest snapshot's index list is loaded. If that snapshot lacks current indices, the policy's older
-    /// snapshots lack them too.
+    /// Returns Quorum's latest full snapshot and all later snapshots, as candidates for <see cref="Newest"/>. To save requests, it loads
+    /// only one index list for each user-defined SLM policy: the list of that policy's latest snapshot.
     /// </summary>
     public static async Task<List<SnapshotInfo>> ReadRecentAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
@@ -89,8 +90,8 @@ internal static partial class FullSnapshots
     }
 
     /// <summary>
-    /// Returns the earlier snapshots to compare with a snapshot that Quorum did not take. They show which indices existed at the time, and
-    /// therefore whether that snapshot is full.
+    /// Returns earlier snapshots that show which indices the cluster had when the specified snapshot was taken. A snapshot taken outside
+    /// Quorum counts as full only if it contains all of those indices.
     /// </summary>
     /// <param name="isUnread">Returns true if a snapshot's indices are not loaded yet, so that it may contain any index.</param>
     public static List<SnapshotContent> Witnesses(

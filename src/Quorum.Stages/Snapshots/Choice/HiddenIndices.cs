@@ -39,7 +39,8 @@ internal static partial class HiddenIndices
             skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
 
-        // List the skipped indices as if they existed, because the plan does not restore a hidden index whose name is taken.
+        // To exclude a hidden index from the restore, add its name to the names in use. The restore skips hidden indices that already
+        // exist.
         return site with
         {
             Placeholders = placeholders,

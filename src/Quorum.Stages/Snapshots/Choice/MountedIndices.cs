@@ -30,8 +30,8 @@ internal static class MountedIndices
     }
 
     /// <summary>
-    /// Returns true if the index is a searchable snapshot. The prefix "partial-" or "restored-" is not enough, because users choose such
-    /// names too. The index must also have size 0, or belong to a data stream (whose regular indices start with ".ds-").
+    /// Returns true if the index is a searchable snapshot. Its name must start with "partial-" or "restored-". Because a user can give a
+    /// regular index such a name too, the index must also have size 0 in the snapshot or belong to a data stream.
     /// </summary>
     private static bool IsMounted(RestoredIndex index, SnapshotContent snapshot) =>
         Prefixes.Any(prefix => index.Name.StartsWith(prefix, StringComparison.Ordinal))

@@ -78,7 +78,8 @@ internal sealed class RestoredAliases(
             return;
         }
 
-        // Requests to aliases that were already in use fail until the restored indices are removed from them, so Ctrl+C cannot cancel this.
+        // Ignore Ctrl+C here. The restore may have added indices to aliases that clients use, and requests to those aliases fail until this
+        // step removes the indices from them.
         await SettleAsync(order.Names, CancellationToken.None);
     }
 

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Prevents a data stream's retention from deleting restored indices, by resetting their age. The stream's lifecycle stays enabled, because
-/// the stream would otherwise never roll over or delete data again.
+/// Resets the age of restored backing indices, so that their data stream's retention does not delete them at once. Disabling the stream's
+/// lifecycle instead would also stop all future rollovers and deletions.
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
@@ -54,8 +54,8 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
     }
 
     /// <summary>
-    /// Returns true if the retention would soon delete the index. The rollover date is ignored, because Elasticsearch does not find that
-    /// date in a renamed stream.
+    /// Returns true if the data stream's retention would soon delete the index. The age is counted from the index's origination or creation
+    /// date, because Elasticsearch cannot find the rollover date if the stream was restored under a new name.
     /// </summary>
     private bool IsDue(IndexSettings index, TimeSpan retention)
     {

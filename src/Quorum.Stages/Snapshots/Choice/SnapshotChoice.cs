@@ -14,11 +14,11 @@ internal sealed record RestorePart(SnapshotContent Snapshot, RestoreRequest Requ
 internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] Unsaved, string[] Lines)
 {
     /// <summary>
-    /// Chooses the snapshots for a request. If no snapshot can satisfy the request, returns the closest match, so that planning its restore
-    /// reports what is wrong.
+    /// Chooses the snapshots to restore from. If no snapshot contains the requested data, chooses the closest match, so that the restore
+    /// plan can report what is missing.
     /// </summary>
     /// <param name="oldest">Version of the cluster's oldest node.</param>
-    /// <exception cref="StageException">No complete snapshot matches the request.</exception>
+    /// <exception cref="StageException">There is no usable snapshot to choose from.</exception>
     public static SnapshotChoice For(
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
     {
@@ -80,8 +80,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     }
 
     /// <summary>
-    /// Expands a pattern against the newest full snapshot and any newer snapshots of selected indices. Older snapshots are only used if
-    /// nothing else matches, because they would restore every index that was ever deleted.
+    /// Returns the index names that match a pattern such as <c>logs-*</c>. Searches the newest full snapshot and the snapshots after it.
+    /// Searches older snapshots only if that finds nothing, because they also contain indices that were deleted long ago.
     /// </summary>
     public static IEnumerable<string> NamesFor(
         string pattern, List<SnapshotContent> candidates, IReadOnlyList<SnapshotContent> all)

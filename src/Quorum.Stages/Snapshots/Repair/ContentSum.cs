@@ -55,7 +55,9 @@ internal sealed class ContentSum(bool allowsRounding = false)
         Count == other.Count && _hashes == other._hashes
         && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
 
-    /// <summary>Appends a JSON value to the text, but collects the numbers in its arrays separately.</summary>
+    /// <summary>
+    /// Splits a JSON value for the checksum. Numbers inside arrays go to <c>numbers</c>, and everything else goes to <c>text</c>.
+    /// </summary>
     private static void Split(JsonElement value, StringBuilder text, List<double> numbers)
     {
         if (value.ValueKind == JsonValueKind.Object)

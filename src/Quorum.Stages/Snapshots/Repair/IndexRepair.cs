@@ -79,7 +79,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         Open.Replacement is not null && Open.HasReplaced(await Client.DefinitionOfAsync(name, cancellation));
 
     /// <summary>
-    /// Continues after <see cref="ReplaceAsync"/> of an earlier run, whose restore may have failed since.
+    /// Resumes a repair that was interrupted after <see cref="ReplaceAsync"/> began to restore the index. If that restore has failed,
+    /// starts it again.
     /// </summary>
     public async Task ResumeAsync(CancellationToken cancellation)
     {
@@ -117,9 +118,10 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         return result;
     }
 
-    /// <summary>Returns the index to its original open or closed state and write block, and deletes the temporary copies.</summary>
-    /// <param name="keepsRefill">True if a repair that an earlier Quorum release began must stay recorded, so that a later run can finish
-    /// it.</param>
+    /// <summary>
+    /// Deletes the repair's temporary indices. Also reverts any opening, closing or write block that the repair applied to the index.
+    /// </summary>
+    /// <param name="keepsRefill">True to keep the repair listed as unfinished if an earlier Quorum release began it.</param>
     public async Task CleanUpAsync(bool keepsRefill, CancellationToken cancellation)
     {
         var repair = Open;
@@ -137,7 +139,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     }
 
     /// <summary>
-    /// Returns the index to its original open or closed state and write block, even after Ctrl+C. The repair stays recorded as unfinished.
+    /// Reverts any opening, closing or write block that the repair applied to the index, even after Ctrl+C. The repair stays recorded as
+    /// unfinished.
     /// </summary>
     public async Task ReleaseAsync()
     {

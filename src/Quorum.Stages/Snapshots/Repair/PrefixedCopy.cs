@@ -1,9 +1,8 @@
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// The name prefix to recommend when an index cannot be repaired and must be restored under another name. The default name may be taken,
-/// either because the user has already followed this advice or by an older copy. A restore to a name that is taken would fail and print the
-/// same advice again.
+/// The <c>--restore-prefix</c> to recommend when an index cannot be repaired and must be restored under another name. It is "restored-" by
+/// default. If an older copy already has that name, it is "restored-2-", and so on.
 /// </summary>
 /// <param name="IsRestored">True if the snapshot is already restored under this prefix. False if the name is free.</param>
 internal sealed record PrefixedCopy(string Prefix, bool IsRestored)

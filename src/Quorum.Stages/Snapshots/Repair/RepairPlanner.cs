@@ -140,8 +140,8 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
     }
 
     /// <summary>
-    /// Returns why the temporary copies do not fit, or null. A repair needs two copies if some shards survived, and otherwise one. The
-    /// copies have no replicas.
+    /// Returns a message if the nodes lack disk space for the repair's temporary copies of the index, and otherwise null. A repair needs
+    /// two copies if some shards survived, and one if none did. The copies have no replicas.
     /// </summary>
     private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
     {

@@ -46,7 +46,7 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
     /// </summary>
     public IndexBefore? Before { get; init; }
 
-    /// <summary>The replacement for the index, or null until the replacement is verified.</summary>
+    /// <summary>The rebuilt copy to restore over the damaged index. It is null until the repair has built and verified that copy.</summary>
     public Replacement? Replacement { get; init; }
 
     /// <summary>True once the index has been replaced and compared, so that only the cleanup is left.</summary>

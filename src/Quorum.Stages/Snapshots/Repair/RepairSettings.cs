@@ -47,7 +47,7 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
         return new(name, copy, settings, NeverRestored);
     }
 
-    /// <param name="copy">A copy restored from the same snapshot, which shows the settings in that snapshot.</param>
+    /// <param name="copy">The repair's temporary index. Its settings show which settings the restore would take from the snapshot.</param>
     public IndexRestoreRequest InPlace(string name, string index, IndexDefinition copy)
     {
         // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.

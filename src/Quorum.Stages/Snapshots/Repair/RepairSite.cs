@@ -17,7 +17,10 @@ internal sealed record RepairSite(
 
     public IProgress<StageProgress> Progress { get; init; } = new SynchronousProgress<StageProgress>(_ => { });
 
-    /// <summary>True if requests are sent through RunCommand. They must then contain no documents, because AWS keeps a history.</summary>
+    /// <summary>
+    /// True if Elasticsearch is reached through SSM Run Command. Documents must not be transferred that way, because AWS would keep them in
+    /// the command history.
+    /// </summary>
     public bool ByCommands { get; init; }
 
     public bool ByTunnel { get; init; }

@@ -38,8 +38,8 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         return Record;
     }
 
-    /// <returns>True if an earlier release's repairs were copied from the SSM parameter for restores, and can now be removed from
-    /// there.</returns>
+    /// <summary>Copies unfinished repairs from the SSM parameter that earlier Quorum releases used to the current parameter.</summary>
+    /// <returns>True if the old parameter listed any repairs. The caller can now remove them from that parameter.</returns>
     public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
     {
         if (_hasRefills) await WriteAsync(Record, cancellation);

@@ -52,7 +52,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         // An earlier run may have repaired some of the indices. Skip those, so that repeating the command can handle the rest.
         bool NeedsNothing(string pattern)
         {
-            // A restore record without an index list means that the entire request is still pending.
+            // If the interrupted restore did not record which indices are still pending, treat all requested indices as pending.
             if (open is { Indices: null }) return false;
 
             var present = site.Indices.Values.Where(index => Selects(pattern, index.Name));
@@ -72,7 +72,8 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     }
 
     /// <summary>
-    /// Returns true if the index was created before some snapshot. An index that a client has recreated since is newer than all snapshots.
+    /// Returns true if the index was created before the latest snapshot finished. This distinguishes the original index from a new index
+    /// that a client has created under the same name.
     /// </summary>
     private static bool IsOlderThanASnapshot(IndexSettings index, IReadOnlyList<SnapshotContent> snapshots) =>
         long.TryParse(index["index.creation_date"], out var created)
