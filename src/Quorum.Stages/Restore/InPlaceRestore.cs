@@ -16,7 +16,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
 
     public RepairPlan Plan => plan;
 
-    /// <summary>The part of the request that is not repaired in place, or null if nothing else was requested.</summary>
+    /// <summary>The rest of the restore request, such as indices that are missing entirely. Null if only repairs were requested.</summary>
     public RestoreRequest? Others { get; private init; }
 
     /// <summary>One line for each repaired index that describes its contents.</summary>
@@ -93,7 +93,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
 
     private async Task RepairAsync(DamagedIndex index)
     {
-        // Start only if enough time is left. An interrupted repair must start over, and would have blocked writes for nothing.
+        // Start the repair only if it can finish before the CI job times out or the credentials expire. An interrupted repair must start
+        // over, so it would have blocked writes for nothing.
         RunDeadline.Current?.Require(site.Clock.Now, index.Time?.Total ?? TimeSpan.Zero, $"the repair of {index}");
 
         var repair = RepairOf(index.Name);
@@ -104,8 +105,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         }
         catch (Exception failure) when (failure is StageException || IsRefusal(failure))
         {
-            // Abandoning a repair deletes its temporary index. That is unsafe once the restore over the damaged index has begun, because
-            // only the temporary index then has the data of the surviving shards.
+            // Do not abandon the repair once the restore has begun to overwrite the damaged index. The surviving shards' data then exists
+            // only in the repair's temporary index, which abandoning would delete.
             if (store.Record.Of(index.Name) is null || await repair.HasReplacedAsync(Cancellation)) throw;
 
             _left.Add(failure is UnfaithfulCopyException

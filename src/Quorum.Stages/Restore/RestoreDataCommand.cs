@@ -38,7 +38,8 @@ internal sealed record RestoreDataCommand(
     public override string Example => "--restore-indices books --restore-prefix restored-";
 
     /// <summary>
-    /// The command that resumes this restore. It is built from the request, because API callers pass no command-line options.
+    /// The command line that resumes this restore. It is built from the RestoreRequest, so that it is also correct for a restore that was
+    /// started from C# code.
     /// </summary>
     public override Advice Finish => TypedOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
@@ -66,9 +67,8 @@ internal sealed record RestoreDataCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns true if the failed restore must stay recorded as unfinished, which is only when the cluster state is partly replaced. After
-    /// other failures, repeating the command would fail again, so the error gives a next step for each index. Unfinished repairs of lost
-    /// shards are tracked separately.
+    /// Returns true if the user must run the failed restore again to finish it. That is only the case if the restore had begun to replace
+    /// the cluster state. Unfinished repairs of lost shards are tracked separately.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
@@ -96,7 +96,8 @@ internal sealed record RestoreDataCommand(
             inPlace.RequireAllRepaired();
             plans.RequireAllSaved(session.Repository);
 
-            // Check for missing definitions last, because the restored state or cluster/ may have just added them.
+            // Warn about templates and pipelines that the restored indices need but the cluster lacks. This check comes last, because the
+            // previous steps may have added them.
             var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
             return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
         }
@@ -241,7 +242,7 @@ internal sealed record RestoreDataCommand(
         return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
     }
 
-    /// <returns>The updated record, which notes that the aliases of these indices are restored.</returns>
+    /// <returns>The restore's progress, updated to show that the aliases from this plan's snapshot are restored.</returns>
     private static async Task<RestoreRecord> RestoreIndicesAsync(
         RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
     {

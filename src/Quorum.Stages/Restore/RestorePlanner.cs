@@ -15,7 +15,7 @@ internal sealed class RestorePlanner(RestoreSession session)
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <param name="request">The part of the session's request that is not repaired in place.</param>
+    /// <param name="request">What to restore. It excludes existing indices that only need their lost shards repaired.</param>
     /// <exception cref="StageException">The restore is refused, and nothing was changed.</exception>
     public async Task<RestorePlans> PlanAsync(RestoreRequest request, RestoreSite site)
     {

@@ -48,13 +48,13 @@ internal sealed class RestoreSession
 
     public RestoreWatch Watch { get; }
 
-    /// <summary>Null unless the restore replaces the users.</summary>
+    /// <summary>Repairs credentials after a restore of the security feature state. Null if that feature state is not restored.</summary>
     public RestoredLogins? Logins { get; private set; }
 
     /// <inheritdoc cref="Logins"/>
     public RestoredKeys? Keys { get; private set; }
 
-    /// <summary>The record of an interrupted run of the same request, or null.</summary>
+    /// <summary>The progress that an interrupted run of the same restore saved in SSM, or null if there is none.</summary>
     public RestoreRecord? Record { get; private set; }
 
     /// <summary>True if an earlier run of the same request may already have done some or all of the restore.</summary>
@@ -69,14 +69,12 @@ internal sealed class RestoreSession
     public ClusterSnapshots OwnSnapshots =>
         new(Client, RepositoryGoal.For(Run.Settings, Cluster.Infra), Run.Context.Clock);
 
-    /// <summary>Null for the cluster's own repository.</summary>
+    /// <summary>The snapshot repository that --restore-from specifies, or null when restoring from the cluster's own repository.</summary>
     private RestoreSource? Source { get; init; }
 
     private CancellationToken Cancellation => Run.Cancellation;
 
-    /// <summary>
-    /// Identifies this request on this cluster. A record with another key belongs to another restore.
-    /// </summary>
+    /// <summary>The key under which this restore's progress is saved. It identifies both the cluster and what is being restored.</summary>
     private string Key => $"{ClusterUuid} {_request.Key}";
 
     public static async Task<RestoreSession> ConnectAsync(
@@ -187,8 +185,8 @@ internal sealed class RestoreSession
     }
 
     /// <summary>
-    /// Moves the unfinished shard repairs of an earlier Quorum release from the SSM parameter for restores to the SSM parameter for
-    /// repairs. Call this before writing anything else.
+    /// Moves the list of unfinished shard repairs to its own SSM parameter. Earlier Quorum releases stored that list together with the
+    /// unfinished restores. Call this before saving any progress.
     /// </summary>
     public async Task AdoptRefillsAsync(RepairStore repairs)
     {

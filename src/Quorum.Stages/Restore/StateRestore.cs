@@ -63,7 +63,7 @@ internal sealed class StateRestore(RestoreSession session)
         }
     }
 
-    /// <returns>The updated record, which notes that the state is restored.</returns>
+    /// <returns>The restore's progress, updated to show that the cluster state is restored.</returns>
     public async Task<RestoreRecord> RunAsync(RestorePlan plan, RestoreRecord record)
     {
         // Kibana must not write while its indices are replaced.
@@ -187,7 +187,8 @@ internal sealed class StateRestore(RestoreSession session)
 
     private async Task PutBackLoginsAsync(RestoredLogins logins, RestorePlan plan, RestoreRecord record)
     {
-        // Check the snapshot's time too, because the repository of a recreated cluster still has the previous cluster's snapshots.
+        // A recreated cluster reuses the previous cluster's repository. A snapshot there therefore belongs to this cluster only if it was
+        // taken after this cluster formed.
         var formed = await session.Cluster.Site.Store.BootstrappedAtAsync(Cancellation);
         var isOfThisCluster = session.IsFromOwnRepository && formed <= plan.Snapshot.Started;
 

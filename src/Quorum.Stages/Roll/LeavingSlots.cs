@@ -23,7 +23,10 @@ internal sealed class LeavingSlots(StageContext context)
     /// <summary>Returns true while any slot is being removed from the cluster, the seed hosts or the load balancer.</summary>
     public static bool AreIn(InfraOutputs infra) => infra.Unsettled || infra.Slots.Any(slot => slot.Leaving);
 
-    /// <summary>Checks the declared slots and roles, and returns the settings for ProvisionInfra to apply.</summary>
+    /// <summary>
+    /// Checks that the cluster can change to the declared slots and roles. Returns the profile's settings, with the slots that are still
+    /// being removed added back so that ProvisionInfra does not delete them.
+    /// </summary>
     /// <exception cref="StageException">The cluster cannot change to the declared slots and roles.</exception>
     public async Task<QuorumSettings> CheckAndKeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
@@ -37,8 +40,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns the settings for ProvisionInfra to apply, without checking the declared slots and roles. If the cluster was never started,
-    /// undeclared slots are removed immediately.
+    /// Returns the profile's settings, with the slots that are still being removed added back so that ProvisionInfra does not delete them.
+    /// If the cluster was never started, no slots are added back.
     /// </summary>
     public async Task<QuorumSettings> KeepAsync(InfraOutputs? present, CancellationToken cancellation)
     {
@@ -54,7 +57,7 @@ internal sealed class LeavingSlots(StageContext context)
         return await SettingsAsync(present, released, cancellation);
     }
 
-    /// <summary>Returns the settings without querying AWS, for a dry run while the embedded AWS is down.</summary>
+    /// <summary>Works like KeepAsync, but does not query AWS. A dry run uses this method while the embedded AWS is down.</summary>
     public Task<QuorumSettings> KeepOfflineAsync(InfraOutputs? present, CancellationToken _)
     {
         if (present is null) return Task.FromResult(context.Settings);
@@ -92,7 +95,7 @@ internal sealed class LeavingSlots(StageContext context)
         }
     }
 
-    /// <returns>An empty remedy if the stack has no volumes of removed slots.</returns>
+    /// <summary>Returns advice on how to delete the volumes of removed slots. The advice is empty if there are no such volumes.</summary>
     public static Remedy HowToDeleteVolumes(InfraOutputs infra)
     {
         if (infra.KeptVolumes.Count == 0) return Remedy.None;
@@ -103,8 +106,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns true if the settings remove a slot or change its roles, and no earlier run has accepted that change. A change that was
-    /// already accepted is checked only in RollService, because stopped nodes may have to be started before the check can run.
+    /// Returns true if the profile removes a slot or changes its roles, and the Pulumi stack does not show that change yet. A change that
+    /// is already in progress is left for RollService to check, because the check may need stopped nodes to be started first.
     /// </summary>
     private bool RemovesSlotOrChangesRoles(InfraOutputs present)
     {

@@ -45,9 +45,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
 
     /// <summary>
-    /// Returns whether one roll can both deploy the changes and switch the instance types. If anything besides the types changes, a second
-    /// roll normally replaces the instances, so that a failing image can still be rolled back. But if a slot is down, one roll does both,
-    /// because that slot may need the new instance's memory to start.
+    /// Returns true if a deployment that changes instance types needs only one roll. That is the case if only the types change, or if a
+    /// slot is down and may need more memory to start. Otherwise, the instances are replaced in a second roll, so that a faulty image can
+    /// be rolled back before any instance changes.
     /// </summary>
     public async Task<bool> CanBeSingleRollAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {

@@ -26,7 +26,10 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
         else await TryAsync(cancellation);
     }
 
-    /// <summary>Checks the users if they have not been checked yet. The check is postponed if the cluster does not respond.</summary>
+    /// <summary>
+    /// Creates or updates Quorum's Elasticsearch users, unless this run has already done so. The update is postponed if the cluster does
+    /// not respond.
+    /// </summary>
     public async Task TryAsync(CancellationToken cancellation)
     {
         if (_result is not null || !await cluster.HasFormedAsync(cancellation)) return;

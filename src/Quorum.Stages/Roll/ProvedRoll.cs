@@ -72,8 +72,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         };
         return await ProveAsync(stage, shape.Declared, history, DriveAsync, progress, cancellation);
 
-        // The adapters for AWS and Elasticsearch identify a slot by its position in the roll's list of slots. A roll of only some slots has
-        // a different list, so it needs its own adapters.
+        // Create separate AWS and Elasticsearch adapters for a roll that covers only some slots. The adapters identify slots by list
+        // position, and the positions differ in the shorter list.
         RollWorld WorldFor(Goal goal) => goal.All == shape.Goal.All ? allSlots : World(connect, history, progress);
 
         async Task DriveAsync()
@@ -92,8 +92,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
     }
 
-    /// <exception cref="StageException">A slot needs a new instance, which could not start because the slot has a second
-    /// volume.</exception>
+    /// <exception cref="StageException">Two volumes are tagged for a slot whose instance must be replaced. The new instance would not know
+    /// which volume to attach.</exception>
     public Task RequireOneVolumeAsync(Goal goal, CancellationToken cancellation) =>
         new DuplicateVolumes(context.Aws.Ec2, context.Settings, cancellation).RequireNoneAsync(goal, cluster.Site.Instances);
 
@@ -104,7 +104,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         var owner = context.Lock.Lent;
         var elasticsearch = site.Elasticsearch(connect);
 
-        // Seed the polling jitter from the clock, so that a run in virtual time is reproducible.
+        // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
         var store = new PointKeepingStore(site.Store, new(cluster), IsOfADeployment);
@@ -162,8 +162,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
                     outcome = await new InterruptedSnapshot(snapshots).ReplaceAsync(outcome, progress, cancellation);
             }
 
-            // If the cluster had no master before the roll, all nodes started at the same time. A shard that started before the synonyms
-            // index then runs without synonyms, so reload them.
+            // Reload the synonyms after a full cluster start, which is assumed if there was no master before the roll. In a full start, a
+            // shard can start before the synonyms index is available, and then runs without synonyms.
             if (_proof.Before?.Master is null or "") outcome = await new SynonymReload(cluster).AddToAsync(outcome, cancellation);
 
             return new(outcome, new(report, _proof.Before, _proof.Result));

@@ -110,10 +110,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     private static bool ClearsReshaping(JournalEntry step) =>
         step.Kind is nameof(ReshapeKind.EndDrain) or nameof(ReshapeKind.ClearVotingExclusions);
 
-    /// <summary>
-    /// Returns when the slot was removed. This is the time of its Stop step, because only slots that leave the cluster are stopped outside
-    /// a roll.
-    /// </summary>
+    /// <summary>Returns when the slot was stopped permanently, or null if the slot was not removed from the cluster.</summary>
     private DateTimeOffset? StopOf(string slot) =>
         _steps.Find(step => step.Kind == nameof(ReshapeKind.Stop) && step.Slots.Contains(slot))?.At;
 

@@ -69,7 +69,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         }
     }
 
-    /// <exception cref="StageException">The write proof failed.</exception>
+    /// <exception cref="StageException">The check for lost writes failed.</exception>
     public async Task FinishAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         if (_proof is null) return;

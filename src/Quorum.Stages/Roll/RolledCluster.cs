@@ -4,7 +4,7 @@ using Quorum.Smoke;
 namespace Quorum.Pipeline;
 
 /// <param name="Before">The cluster's status before the roll. It is null if no slot was rolled or the status could not be read.</param>
-/// <param name="Proof">Null when no write proof was run.</param>
+/// <param name="Proof">The result of the check for lost writes, or null if that check did not run.</param>
 public sealed record RolledCluster(RollReport? Report, ClusterStatus? Before, ProofResult? Proof)
 {
     /// <summary>The cluster without the removed slots, or null if the stage removed no slots.</summary>

@@ -22,7 +22,10 @@ namespace Quorum.Roll;
 /// </summary>
 internal sealed class StackUpdate(StageContext context, IProgress<StageProgress> progress)
 {
-    /// <summary>True if the update deploys this checkout's settings. False for a follow-up to an earlier update.</summary>
+    /// <summary>
+    /// True for the stack update of ProvisionInfra, which is recorded as part of the deployment. False for a later cleanup update, such as
+    /// the update that deletes drained slots.
+    /// </summary>
     public bool IsPartOfDeployment { get; init; }
 
     public async Task<ProvisionResult> RunAsync(SlotGuard guard, StackKeeping keep, CancellationToken cancellation)
@@ -108,7 +111,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         if (plan.Any(step => step.Operation is OperationType.Delete or OperationType.Replace)) context.Facts.Discard();
         await guard.RequireAsync(plan, cancellation);
 
-        // The local profile has an account to itself, so it needs no check of the quota.
+        // Check the Elastic IP quota only on real AWS. In the embedded AWS, nothing else uses the account's addresses.
         if (context.Settings.Cloud != CloudKind.Aws) return;
 
         var needed = plan.Count(step => step is { Operation: OperationType.Create, Type: AddressQuota.Type });
@@ -116,9 +119,9 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     };
 
     /// <summary>
-    /// Applies changed tags to the resources that Pulumi does not manage. A planned update of the snapshot bucket is the sign that the tags
-    /// have changed; the bucket is used because it exists even after Destroy. Retagging must run before the stack update, which removes
-    /// that sign.
+    /// Applies changed tags to the resources that Pulumi does not manage. The tags are assumed to have changed if Pulumi plans to update
+    /// the snapshot bucket, a resource that even Destroy keeps. Call this before the stack update, because afterwards the plan no longer
+    /// shows the change.
     /// </summary>
     private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
@@ -131,8 +134,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
     private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
-        // Quorum's AWS clients record a command as in progress before its first write. Pulumi does not use those clients, so record the
-        // command here. The cluster does not count as changed yet, because Pulumi may still find the stack locked.
+        // Record this command as in progress. Quorum's AWS clients do that automatically before their first write, but Pulumi bypasses
+        // them. Do not mark the cluster as changed yet, because Pulumi changes nothing if the stack is locked.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         if (IsPartOfDeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);
@@ -151,7 +154,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
         if (context.Settings.Infra.Kibana && plan.Any(step => step is { Operation: OperationType.Delete, Type: AwsTypes.Subnet }))
         {
-            // The update that added the new zone has put Kibana's new subnets into the outputs.
+            // Move Kibana to its new subnets before an old subnet is deleted. An earlier update has already listed the new subnets in the
+            // stack's outputs.
             var present = await context.Provisioning().FindOutputsAsync(context.Settings, cancellation);
             if (present?.Kibana is { } place) await service.MoveAsync(place, cancellation);
         }

@@ -19,7 +19,7 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
     /// <summary>How long the snapshot is reused if the upgrade was interrupted before it restarted any node.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
 
-    /// <returns>The facts for the stage's outcome. The list is empty if the version does not change.</returns>
+    /// <returns>A description of the snapshot for the report, or an empty list if the Elasticsearch version does not change.</returns>
     /// <exception cref="StageException">There is no snapshot, and none could be taken.</exception>
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> TakeAsync(
         IProgress<StageProgress> progress,

@@ -93,6 +93,7 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         };
     }
 
-    // The wipe uses the image pull's task definition family, the only family that the deploy role may start outside a service.
+    // The deploy role may start standalone ECS tasks from only one task definition family: the family that pulls images before a roll. The
+    // wipe task therefore uses that family too.
     private static string Family(string clusterName) => TaskDefinitionSpec.Family(clusterName, SlotSpec.ImagePull);
 }

@@ -33,7 +33,7 @@ internal sealed record WipeDecision(Goal Present, int Slot)
 
     public bool IsAllDataElsewhere(Observation seen) => WhyItsDataMayBeNeeded(seen) is null;
 
-    /// <returns>Null when every shard has a started copy elsewhere.</returns>
+    /// <summary>Returns why wiping the slot could lose data, or null if every shard has a started copy on another slot.</summary>
     public string? WhyItsDataMayBeNeeded(Observation seen)
     {
         var cluster = seen.Cluster;

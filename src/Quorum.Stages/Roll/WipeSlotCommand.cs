@@ -27,7 +27,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
 
     public override string Example => "--slot-to-wipe es-a1";
 
-    // The slot name is validated later against the stack, because the settings omit slots that are being removed.
+    // Only check that a slot name was given. The name is looked up later in the Pulumi stack, because a slot that is being removed is no
+    // longer in the profile.
     public override void Check()
     {
         if (SlotToWipe is null)
@@ -92,8 +93,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         goal ??= await EmptyAsync(run, cluster, slot, record);
         if (record is null) return (goal, isEmptied);
 
-        // Update the recorded roll. It must not expect the slot's old node id, because the wiped slot joins as a new node. It must also not
-        // resume a rollback that failed because of the data that is now wiped.
+        // Update the last roll's saved progress. Remove the slot's node id, because the wiped slot joins as a new node. Also cancel an
+        // unfinished automatic rollback, so that the next roll does not resume it.
         record = record.WithoutNodeOf(slot);
         if (RollRecords.GoesOn(record, goal)) record = record.TurnForward();
         await cluster.Site.Store.WriteRecordAsync(present, record, run.Cancellation);

@@ -58,8 +58,8 @@ internal sealed record RotateSecretsCommand : Command
 
         var (until, lastRoll) = await RotateCertificatesAsync(run, cluster, image, version);
 
-        // The previous users can now be deleted: other Quorum runs that logged in as those users have had at least the duration of a roll
-        // to finish.
+        // Delete Quorum's previous Elasticsearch users only after the roll. The delay gives other Quorum runs that are still logged in as
+        // those users time to finish.
         await RetireAsync(run, cluster, users);
 
         var outcome = until is null ? WaitsForClients(rotated, cluster) : Finished(rotated, until.Value);
@@ -128,8 +128,8 @@ internal sealed record RotateSecretsCommand : Command
     }
 
     /// <summary>
-    /// Adds the advice to restart applications that Quorum does not know about, such as those that use API keys created in Kibana. A
-    /// rotation pauses for a restart only if an application has a login in SSM.
+    /// Adds a reminder to restart applications so that they load the new CA. The rotation itself waits only for applications that have a
+    /// login in SSM. It cannot detect others, such as those that use an API key created in Kibana.
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome

@@ -8,7 +8,7 @@ namespace Quorum.Rotation;
 /// The target state of a rotation of certificates and passwords. It is recorded so that a resumed run neither repeats a step nor starts a
 /// new rotation.
 /// </summary>
-/// <param name="Certificates">The sequence number that the slots' set of certificates has after the rotation.</param>
+/// <param name="Certificates">The version number of the new node certificates. Each rotation increases it by one.</param>
 /// <param name="FormerUsers">Quorum's Elasticsearch users that were active when the rotation began. Each role has two users, and the
 /// rotation switches to the inactive user.</param>
 internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)

@@ -30,7 +30,10 @@ internal abstract record Command
 
     public bool HoldsLock => Effect is Effect.ChangesCluster or Effect.ChangesStack;
 
-    /// <summary>True if the command stops nodes outside a roll. It then only starts if enough time is left to restart them.</summary>
+    /// <summary>
+    /// True if the command stops nodes outside a roll. Such a command is refused if the CI job would time out, or the credentials would
+    /// expire, before the nodes could be restarted.
+    /// </summary>
     public virtual bool StopsNodes => false;
 
     /// <summary>
@@ -52,8 +55,8 @@ internal abstract record Command
     public virtual Advice Finish => TypedOptions.Of(this);
 
     /// <summary>
-    /// The target that runs a deployment up to and including this stage, or null if the command is not a stage. All stages of a run are
-    /// recorded as a single operation.
+    /// For a deployment stage, the build target that runs all stages up to and including this one, such as <c>RollService</c>. Null for
+    /// other commands. The stages of one deployment share one entry in the list of unfinished commands.
     /// </summary>
     public virtual string? DeploysAs => null;
 

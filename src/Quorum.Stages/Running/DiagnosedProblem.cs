@@ -8,7 +8,7 @@ namespace Quorum.Running;
 internal sealed record DiagnosedProblem(string Name, string What, string Why, Remedy Next, string Runbook)
     : Problem(What, $"{Next}\nsee {Advice.Docs(Runbook)}")
 {
-    /// <summary>The next step. It is read-only because the constructor builds the remedy from it.</summary>
+    /// <summary>What the user should do next. The property has no setter, because the constructor copies its value into Remedy.</summary>
     public Remedy Next { get; } = Next;
 
     /// <summary>True if neither waiting nor restarting a node fixes the problem.</summary>

@@ -34,7 +34,8 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Updates the deployment record after a roll, and adds the nodes' current image and secret versions to this run's history entry.
+    /// Records what is deployed after a roll. Also adds the nodes' image and the versions of their secure settings to the deployment
+    /// history.
     /// </summary>
     public async Task FinishAsync(
         Func<DeploymentRecord, DeploymentRecord> step, RolledCluster rolled, CancellationToken cancellation,
@@ -73,8 +74,8 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns true if the checkout's history lacks the commit that was rolled back. Deploying such a checkout does not count as reverting
-    /// that commit, because the main branch still contains its changes.
+    /// Returns true if the checkout never contained the commit that was rolled back, for example because the checkout is older. Deploying
+    /// such a checkout does not end the rollback, because nobody has reverted the faulty commit yet.
     /// </summary>
     private bool Lacks(DeployedCommit? rejected)
     {

@@ -18,8 +18,8 @@ internal sealed record RenewDueCommand : Command
     public override Effect Effect => Effect.ChangesCluster;
 
     /// <summary>
-    /// True when this command runs instead of a refused deployment. It then also applies the secure settings that were stored after a
-    /// rollback.
+    /// True if Deploy was refused and runs this command as a fallback, so that certificates are still renewed. If a rollback is in effect,
+    /// the command then also gives the nodes any secure settings that were stored since the rollback.
     /// </summary>
     public bool IsForADeployment { get; init; }
 

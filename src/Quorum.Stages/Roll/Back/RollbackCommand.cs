@@ -11,9 +11,8 @@ using Quorum.Status;
 namespace Quorum.Roll.Back;
 
 /// <summary>
-/// Rolls back the last deployment that changed the nodes. Like any roll, it follows the safety rules and checks for lost writes. A second
-/// Rollback targets the same task definition revisions: it neither goes further back nor undoes the first. Only a deployment ends the
-/// rollback.
+/// Rolls back the last deployment that changed the nodes. Like any roll, it follows the safety rules and checks for lost writes. Running
+/// Rollback twice has the same result as running it once. The rollback stays in effect until a later deployment replaces it.
 /// </summary>
 /// <param name="EcsAlone">Continues even if Elasticsearch does not respond. Use it only for a cluster that is down.</param>
 internal sealed record RollbackCommand(bool EcsAlone) : Command

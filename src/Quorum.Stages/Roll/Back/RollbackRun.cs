@@ -33,8 +33,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     ];
 
     /// <summary>
-    /// The commands that restore the previous values of secure settings. The advice deploys only once, after all values are stored, because
-    /// some settings must change together.
+    /// The commands that restore the previous values of secure settings: one Keystore command for each setting, then a single Deploy. The
+    /// single Deploy makes related settings change together.
     /// </summary>
     public Remedy RestoreSecretsAdvice => plan.ChangedSecrets.Count == 0
         ? Remedy.None
@@ -93,8 +93,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     {
         var goal = await GoalAsync(register: true, run.Cancellation);
 
-        // Record that a Rollback is in progress before recording the rolled-back changes, which block later deployments. With this order,
-        // Status can report the unfinished rollback if this process dies and leaves deployments blocked.
+        // Mark the Rollback as in progress first, because the next write blocks deployments of the rolled-back changes. If this process
+        // dies after that write, Status can then report the unfinished Rollback.
         await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
         foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);

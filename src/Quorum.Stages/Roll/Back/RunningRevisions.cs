@@ -35,8 +35,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var present = await _revisions.PresentAsync(cancellation);
 
-        // Continue an interrupted certificate renewal even if no certificate is due any more, so that a slot that was left stopped gets the
-        // same renewal label on its task definition as the other slots.
+        // If any slot's task definition already has the latest certificate renewal, apply that renewal to all slots, even if no certificate
+        // is due. An interrupted renewal may have left a slot stopped on its old task definition.
         var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
         var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
         var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);

@@ -7,8 +7,8 @@ namespace Quorum.Roll.Points;
 internal static class SlotsToRollBack
 {
     /// <summary>
-    /// Returns the slots that the last roll changed, plus the slots that still run an unverified revision from an earlier roll. Returns no
-    /// slots if the last roll was itself a rollback by an earlier Quorum release.
+    /// Returns the slots to roll back: those that the last roll changed, and those that an earlier, unfinished roll left on a new revision.
+    /// Returns no slots if an older Quorum release has already completed the rollback.
     /// </summary>
     /// <param name="now">The revision of each slot's service.</param>
     /// <exception cref="StageException">
@@ -29,8 +29,8 @@ internal static class SlotsToRollBack
     }
 
     /// <summary>
-    /// Returns true if the slot's revision number is lower than its recorded previous revision. This identifies a rollback by an earlier
-    /// Quorum release, because those releases recorded the revision that they rolled back from as "previous".
+    /// Returns true if the last roll moved the slot to a lower task definition revision, for example from 8 to 7. Such a roll was a
+    /// rollback by an earlier Quorum release.
     /// </summary>
     private static bool IsOlder(string? revision, PreviousRevision? previous) =>
         previous is { Found: null } && NumberOf(revision) < NumberOf(previous.TaskDefinition);

@@ -11,9 +11,9 @@ using Quorum.Smoke;
 namespace Quorum.Roll.Proof;
 
 /// <summary>
-/// Runs the test clients that check a roll for lost writes on the bastion (<c>proof.py</c>). From this machine, each write would take a
-/// second or two through RunCommand. This class collects the clients' log and replays it into local client objects. Those objects use this
-/// class as their clock, which returns the time of the log line being replayed.
+/// Runs a roll's test writers and readers on the bastion (<c>proof.py</c>), because each write from this machine would take a second or two
+/// through RunCommand. This class downloads their log and replays it locally to compute the results. It also serves as the clock for that
+/// replay, and returns the timestamp of the current log line.
 /// </summary>
 /// <param name="endpoint">The load balancer; null without one.</param>
 internal sealed class BastionProof(
@@ -51,7 +51,7 @@ internal sealed class BastionProof(
     public static Task StopAbandonedAsync(ElasticsearchClient client, string run, CancellationToken cancellation) =>
         SendAsync(client, run, "abandon", [], cancellation);
 
-    /// <summary>Starts the clients, and waits up to a few seconds for the first acknowledged write.</summary>
+    /// <summary>Starts the test clients on the bastion, and waits up to a few seconds for the first acknowledged write.</summary>
     /// <remarks>This call cannot be cancelled, because that would leave the clients running.</remarks>
     public async Task StartAsync()
     {
@@ -59,7 +59,10 @@ internal sealed class BastionProof(
         Now = _began;
     }
 
-    /// <summary>Collects the clients' log until stopped. If the bastion is lost, the clients are restarted on the next bastion.</summary>
+    /// <summary>
+    /// Downloads the test clients' log from the bastion at intervals, until cancelled. If the bastion is replaced, the test clients are
+    /// restarted on the new bastion.
+    /// </summary>
     public async Task FollowAsync(IReadOnlyList<ProofClient> clients, ProofWatcher watcher, CancellationToken stop)
     {
         var runs = Replay(_first, clients, watcher);
@@ -81,8 +84,8 @@ internal sealed class BastionProof(
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
             {
-                // The next poll fetches the missed log lines. If this was the last poll, the time without a log is reported as time in
-                // which the clients got no response.
+                // The test clients' log could not be downloaded. Normally, the next poll catches up. If there is no next poll, the period
+                // that is missing from the log is reported as time without a response from the cluster.
                 if (isLast) Now = clock.Now;
             }
         }
@@ -142,7 +145,7 @@ internal sealed class BastionProof(
         return anyNode.RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
     }
 
-    /// <returns>Whether the clients still run.</returns>
+    /// <returns>True if the test clients are still running on the bastion.</returns>
     private bool Replay(Collected collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
     {
         _read += collected.Log.Length;
@@ -166,7 +169,7 @@ internal sealed class BastionProof(
             }
         }
 
-        // A bastion that never ran the clients reports no elapsed time, so use the local clock.
+        // Use this machine's clock if the bastion reports no elapsed time, which happens if the test clients never ran on that bastion.
         Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
         return collected.Runs;
     }

@@ -39,7 +39,7 @@ internal static class TestIndex
 
         if (tooNew is []) return;
 
-        // The primary has started by now. Its replica may go to any node.
+        // Remove the allocation filter. It was only needed to keep the primary off the upgraded nodes, and the primary has now started.
         await client.DefineAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
     }
 

@@ -23,7 +23,7 @@ internal static class ConsoleText
     /// <summary>Writes a line without wrapping it.</summary>
     public static void Print(this IAnsiConsole console, string line)
     {
-        // Avoid WriteLine: RunnerSafeWriter lets workflow commands through that method, so GitHub Actions could act on the text.
+        // Use Write instead of WriteLine. RunnerSafeWriter neutralizes GitHub Actions commands such as "::error::" only in Write.
         var writer = console.Profile.Out.Writer;
         writer.Write(line + writer.NewLine);
     }

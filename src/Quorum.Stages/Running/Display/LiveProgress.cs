@@ -13,12 +13,12 @@ namespace Quorum.Reporting;
 public sealed class LiveProgress : IProgress<StageProgress>
 {
     /// <summary>
-    /// The minimum time between log lines. In verbose mode, <c>LineEvery</c> applies to each item whose state has not changed. In normal
-    /// mode, <c>AnyLineEvery</c> applies to all lines.
+    /// The minimum time between progress lines in a log. Verbose mode repeats an unchanged status at most once per <c>LineEvery</c>. Normal
+    /// mode prints at most one progress update per <c>AnyLineEvery</c>.
     /// </summary>
     private static readonly TimeSpan LineEvery = TimeSpan.FromSeconds(15), AnyLineEvery = TimeSpan.FromSeconds(30);
 
-    /// <summary>Updates the time on the screen while nothing is reported, e.g. during the minutes in which a node stops.</summary>
+    /// <summary>How often the progress line is redrawn, so that its elapsed time keeps counting during a long step.</summary>
     private static readonly TimeSpan DrawEvery = TimeSpan.FromSeconds(1);
 
     /// <summary>
@@ -126,7 +126,10 @@ public sealed class LiveProgress : IProgress<StageProgress>
         return new(name, "still working", Detail: detail);
     }
 
-    /// <summary>Returns the oldest active wait with its latest progress, or null if no wait is long enough to show.</summary>
+    /// <summary>
+    /// Returns a "waiting for …" line for whatever the command has been waiting for longest. Returns null if the command is not waiting, or
+    /// has only just begun to wait.
+    /// </summary>
     private StageProgress? Waiting(DateTimeOffset now) =>
         _waits.ToArray().OrderBy(wait => wait.Value).FirstOrDefault() is ({ } wait, var began) && now - began >= WaitShownAfter
             ? wait.Describe(now - began) with { Detail = _latest is null || _reported < began ? null : _latest.Detail ?? State(_latest) }

@@ -9,7 +9,8 @@ public static partial class NextCommand
 {
     /// <summary>
     /// Adds this run's profile and command-line settings to each command in a text, so that the commands address the same cluster. Also
-    /// expands <see cref="StageException.SameCommand"/>. The build itself uses <see cref="Advice"/> instead.
+    /// replaces the placeholder <see cref="StageException.SameCommand"/> with this run's command line. This method is for external callers;
+    /// Quorum's own code uses <see cref="Advice"/>.
     /// </summary>
     /// <param name="text">Any text, with or without <c>./build.sh Target</c>.</param>
     /// <param name="profile">Profile of this run.</param>
@@ -26,8 +27,8 @@ public static partial class NextCommand
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
     /// <summary>
-    /// Splits one step of an error's advice into commands and prose. Plain text is also searched for commands, because some types of
-    /// Quorum's public API store their advice as a plain string.
+    /// Splits one step of an error's advice into commands and prose. It also recognizes commands that are not marked as commands, because
+    /// some of Quorum's public types store their advice as a plain string.
     /// </summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
         from part in step.Parts
@@ -49,7 +50,8 @@ public static partial class NextCommand
         if (at < text.Length) yield return (false, text[at..]);
     }
 
-    // Matches the targets and Curl's path, and looks ahead for the options. Docs is excluded, because it needs no profile.
+    // Matches the start of a command, such as "./build.sh Curl /_cat/nodes". A lookahead captures the options that follow. "./build.sh
+    // Docs" is not matched, because it needs no profile.
     [GeneratedRegex(
         @"\./build\.sh(?! Docs\b)(?: (?<target>[A-Z][A-Za-z]+))+(?: '?/[^\s,;]+)?"
         + @"(?=(?: (?<option>--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;')]*))?))*)")]
