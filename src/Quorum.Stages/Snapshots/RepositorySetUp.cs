@@ -18,7 +18,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
 
     private bool IsBackup => snapshots.Goal.Name == RepositoryGoal.BackupName;
 
-    /// <returns>A fact for the deployment's outcome.</returns>
+    /// <returns>A label ("Snapshots" or "Backups") and the repository's status, for the deployment's report.</returns>
     public async Task<KeyValuePair<string, string>> RunAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var fact = IsBackup ? "Backups" : "Snapshots";

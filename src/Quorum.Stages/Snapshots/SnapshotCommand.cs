@@ -28,7 +28,7 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         var outcome = await TakeAsync(run, cluster, repositories[0]);
         if (repositories is not [_, var backup]) return outcome;
 
-        // Report the first snapshot now, because the snapshot in the backup repository may fail.
+        // Report the snapshot in the main repository now, so that the user sees it even if the snapshot in the backup repository fails.
         run.Output.Say(outcome.Summary);
         var second = await TakeAsync(run, cluster, backup);
         return (outcome with { Summary = $"{outcome.Summary}; {second.Summary}" })

@@ -23,7 +23,7 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
 
     private SnapshotSchedule Schedule => goal.Schedule;
 
-    /// <summary>Returns true for the name of one of Quorum's policies, in either repository.</summary>
+    /// <summary>Returns true if Quorum manages the snapshot lifecycle policy with this name.</summary>
     public static bool IsOwn(string policy) => IdsOf(RepositoryGoal.DefaultName).Concat(IdsOf(RepositoryGoal.BackupName)).Contains(policy);
 
     /// <summary>Returns the active policies, most frequent first. They start at different minutes, so that they seldom overlap.</summary>
@@ -41,7 +41,10 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
         if (Schedule.Days > MostNightlyDays) yield return Policy("monthly", $"0 45 {hour} 1 * ?", Schedule.Days) with { MinCount = 0 };
     }
 
-    /// <summary>Updates the policies that differ from the settings, e.g. after a restore of another cluster's global state.</summary>
+    /// <summary>
+    /// Makes the snapshot lifecycle policies match the configured schedule. They can differ, for example, after a restore of another
+    /// cluster's global state.
+    /// </summary>
     /// <returns>A description of the policies, and whether any policy was changed.</returns>
     public async Task<(string Text, bool IsChanged)> EnsureAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {

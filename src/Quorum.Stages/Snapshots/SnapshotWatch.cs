@@ -24,8 +24,8 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
         var wait = new Wait($"the snapshot {name}", StallLimit, Wait.Growing(ShortestPoll, LongestPoll), clock);
         await foreach (var waited in wait.PollsAsync(cancellation))
         {
-            // Most snapshots finish by the second poll. If this one takes longer, stop requesting its list of indices until it has
-            // finished.
+            // The first polls request the snapshot's full details, because most snapshots finish quickly. Later polls omit the long list of
+            // indices until the snapshot has finished.
             var isLong = waited >= CountAfter;
             if (isLong) seen = await client.SnapshotHeadsAsync(repository, name, cancellation).FirstOrDefaultAsync(cancellation);
             if (!isLong || seen is { IsRunning: false })

@@ -42,7 +42,7 @@ internal sealed class ClusterStack : IDisposable
 
     public StackClients Clients => field ??= _access.Clients?.Invoke() ?? StackClients.Of(_ownClients = new(Settings));
 
-    /// <summary>The run's cache. Null on the embedded AWS, where reading the state is cheap.</summary>
+    /// <summary>Caches the Pulumi state during one Quorum command. Null on the embedded AWS, where reading the state is cheap.</summary>
     private Facts? Facts => Settings.Cloud == CloudKind.Aws ? Clients.Facts : null;
 
     private bool IsUnsettled => State.Pending.Count > 0
@@ -58,7 +58,7 @@ internal sealed class ClusterStack : IDisposable
         {
             await (access.SharesExport && !writes ? stack.ReadOnceAsync(cancellation) : stack.ReadAsync(cancellation));
 
-            // An embedded AWS has only one stack, stored next to its own data, and LocalClusterName checks that stack instead.
+            // Check that the stack belongs to this cluster. On the embedded AWS, which has only one stack, LocalClusterName does this.
             if (settings.Cloud == CloudKind.Aws) await new StackGuard(settings, stack.Clients).RequireAsync(stack.State, cancellation);
             return stack;
         }
@@ -76,8 +76,9 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Removes the stack lock of a crashed run, and resolves that run's pending creates and deletes. Other resources are not refreshed,
-    /// because saving their live values would hide changes made outside Quorum from the checks before an update.
+    /// Cleans up after a crashed Pulumi update: removes its lock, and finds out which of its pending creates and deletes took effect. The
+    /// rest of the stack is not refreshed. A full refresh would copy manual AWS changes into the Pulumi state, and Quorum could then no
+    /// longer detect them.
     /// </summary>
     public async Task RepairAsync(CancellationToken cancellation)
     {
@@ -115,7 +116,8 @@ internal sealed class ClusterStack : IDisposable
         foreach (var resource in resources) Log.Report(resource.Name, "will be recreated", "the previous resource is kept");
     }
 
-    /// <param name="staysOnRecord">True to keep the stack marked as unfinished, because a refresh must follow.</param>
+    /// <param name="staysOnRecord">True if a refresh must follow this edit. SSM then still lists the edit as unfinished, so that the next
+    /// run repairs the stack if this run dies before the refresh.</param>
     public async Task EditStateAsync(StackRepair edit, CancellationToken cancellation, bool staysOnRecord = false)
     {
         await WriteAsync(() => Engine.EditStateAsync(edit, cancellation), cancellation, staysOnRecord);
@@ -161,7 +163,7 @@ internal sealed class ClusterStack : IDisposable
         {
             await NoteAsync(earlier);
 
-            // Pulumi can only remove all locks at once, so every lock must belong to a Quorum run that has died.
+            // Unlock the stack only if all of its locks were left by Quorum runs that have died. Pulumi cannot remove a single lock.
             if (!locked.AreAll(held => earlier.Any(run => run.HasAbandoned(held, Clients.HoldsClusterLock)))) throw;
 
             Log.Report(Settings.Profile, "removing the lock of a run that died");

@@ -18,7 +18,10 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
 
     private StackAccess Access => new(clock ?? SystemClock.Instance, handler, Clients);
 
-    /// <summary>Plans the deletion from the stack's state. Without credentials or Pulumi, it plans from the settings instead.</summary>
+    /// <summary>
+    /// Lists what Destroy would delete, based on the Pulumi state. If the state cannot be read, for example without credentials, the list
+    /// is based on the resources that the profile declares.
+    /// </summary>
     public static async Task<DestroyPlan> PlanAsync(QuorumSettings settings, IReadOnlyCollection<string> named) =>
         (await new DestroyStage().PreviewAsync(settings, named, CancellationToken.None)).Plan;
 

@@ -21,8 +21,8 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {settings.Region}";
 
     /// <summary>
-    /// Checks for slots whose tags are on several volumes. If such a slot is down, it causes only a warning, so that an urgent deployment,
-    /// such as one that revokes a login, is not blocked.
+    /// Warns about each slot whose tags are on several volumes. The deployment continues even if the duplicate tags keep the slot from
+    /// starting, because the deployment may be urgent, for example to revoke a login.
     /// </summary>
     /// <returns>A warning for each slot that has several volumes. The list is empty if the role cannot read the volumes.</returns>
     /// <exception cref="StageException">A duplicate volume is attached instead of the stack's volume.</exception>

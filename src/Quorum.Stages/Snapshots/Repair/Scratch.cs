@@ -14,7 +14,7 @@ internal sealed class Scratch(RepairSite site, string index)
 {
     public const string Prefix = "quorum-refill-";
 
-    /// <summary>The name of the copy that is restored from the snapshot.</summary>
+    /// <summary>The temporary name under which the damaged index is restored from its snapshot.</summary>
     public string SavedCopy => SavedCopyOf(index);
 
     /// <summary>
@@ -39,8 +39,8 @@ internal sealed class Scratch(RepairSite site, string index)
         await site.AwaitPrimariesAsync(order.As, cancellation);
     }
 
-    /// <param name="missing">How many of the index's shards have no primary.</param>
-    /// <exception cref="StageException">The snapshot failed, or lacks an unexpected number of shards.</exception>
+    /// <param name="missing">How many of the index's shards have no primary. The snapshot cannot save these shards.</param>
+    /// <exception cref="StageException">The snapshot failed, or its number of unsaved shards is not <paramref name="missing"/>.</exception>
     public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
     {
         try
@@ -63,8 +63,8 @@ internal sealed class Scratch(RepairSite site, string index)
 
     public async Task DeleteAsync(CancellationToken cancellation)
     {
-        // Delete running snapshots first, which aborts them. Delete finished snapshots last, because a snapshot cannot be deleted while an
-        // index is being restored from it.
+        // First delete the repair's running snapshots, which aborts them. Then delete the temporary indices. Delete the finished snapshots
+        // last, because Elasticsearch does not delete a snapshot while an index is being restored from it.
         string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
         string[] copies = [CompleteCopy, SavedCopy];
         var listed = site.Client.SnapshotHeadsAsync(RepairSite.Repository, string.Join(',', snapshots), cancellation);

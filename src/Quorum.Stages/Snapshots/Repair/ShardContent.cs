@@ -13,8 +13,9 @@ internal sealed class ShardContent(RepairSite site)
     /// </summary>
     private const long MostCompared = 1_000_000;
 
-    /// <summary>Computes a checksum of the shards. Passes each page to <paramref name="take"/>, which may see a document twice.</summary>
-    /// <param name="take">Returns the documents to include in the checksum.</param>
+    /// <summary>Reads the shards' documents page by page, and computes their checksum.</summary>
+    /// <param name="take">Receives each page, and returns the documents to include in the checksum. If reading restarts, this callback
+    /// receives the same documents again.</param>
     public Task<ContentSum> SumAsync(
         string index,
         int[] shards,
@@ -80,8 +81,8 @@ internal sealed class ShardContent(RepairSite site)
     }
 
     /// <summary>
-    /// Compares two entire indices on the bastion, for use without a tunnel. Single shards never need comparing here, because a repair
-    /// without a tunnel always replaces all shards.
+    /// Compares two indices on the bastion. This is for a repair that has no tunnel to the cluster. Such a repair replaces all shards, so
+    /// the indices are compared in full.
     /// </summary>
     private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
     {

@@ -67,8 +67,9 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
     }
 
     /// <summary>
-    /// Records the rollover in index settings, which the repair preserves. The snapshot predates the rollover, so without these settings a
-    /// lifecycle policy would stall and retention would count from the index's creation.
+    /// Marks the damaged backing index as rolled over, using index settings that the repair keeps. The repair restores the index from a
+    /// snapshot taken before the rollover. Without the mark, its lifecycle policy would stall, and its retention period would start at its
+    /// creation instead of at the rollover.
     /// </summary>
     private async Task NoteRolloverAsync(CancellationToken cancellation)
     {

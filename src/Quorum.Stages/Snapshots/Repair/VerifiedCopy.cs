@@ -33,7 +33,10 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
             $"choose another snapshot with --restore-snapshot: {Advice.Docs("restore")}");
     }
 
-    /// <summary>Builds the replacement. Writes to the index must be blocked, and its readable shards must be open.</summary>
+    /// <summary>
+    /// Builds the index that will replace the damaged index. The caller must first block writes to the damaged index, but leave its
+    /// surviving shards readable.
+    /// </summary>
     /// <exception cref="UnfaithfulCopyException">The copied documents differ from the originals.</exception>
     public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
     {
@@ -47,7 +50,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
         var replacement = await SaveAsync(complete, cancellation);
 
-        // Compare last, to also detect a write that was still in flight when the block was set.
+        // Compare the surviving shards with their copies only at the end. This also catches a slow write that began before the index was
+        // blocked.
         if (await _content.AreSameAsync(index.Name, complete, index.Surviving, cancellation)) return replacement;
 
         throw new StageException(
@@ -61,7 +65,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
         if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
 
-        // A restore always uses the snapshot's mappings, so the current mappings must first be saved in a new snapshot.
+        // The index's mappings have changed since its snapshot, and restoring that snapshot would revert them. Apply the current mappings
+        // to the temporary copy, and take a snapshot of the copy to restore instead.
         await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
         return await SaveAsync(copy, cancellation);
     }
@@ -77,8 +82,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         var complete = _scratch.CompleteCopy;
         var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
 
-        // An unfinished repair by an earlier Quorum release may have started a shard empty. Keep the documents that clients have written to
-        // that shard since, because they may be newer than the snapshot's.
+        // Earlier Quorum releases began a repair by recreating the lost shard as an empty shard. If such a repair was interrupted, clients
+        // may have written to the shard since. Do not overwrite their documents with older ones from the snapshot.
         var present = new HashSet<string>();
         var expected = await SumAsync(complete, "reading", NotePresent);
         expected.Add(await SumAsync(_scratch.SavedCopy, "refilling", CopyLackingAsync));

@@ -23,7 +23,8 @@ internal sealed class IndexRestore(
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        // An earlier run may have been interrupted before it removed the restored indices from the aliases that were already in use.
+        // A restored index rejoins its old aliases, and Quorum then removes it from those that other indices now use. Repeat that step for
+        // the indices that an interrupted run has restored.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
         if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
 

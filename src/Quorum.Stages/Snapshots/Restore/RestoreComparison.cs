@@ -23,7 +23,7 @@ internal sealed class RestoreComparison(
         return await choice.HasDataAsync(cancellation);
     }
 
-    /// <summary>Returns the first result of <see cref="RunAllAsync"/>. It fails on an empty cluster.</summary>
+    /// <summary>Runs the restore drill, and returns the result for the first tested index. Throws if the cluster has no data.</summary>
     public async Task<Result> RunAsync(
         string? wanted, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -217,8 +217,8 @@ internal sealed class RestoreComparison(
         }
     }
 
-    /// <param name="DiffersFrom">The snapshot that was tried first, if the index had changed since then and a new snapshot was compared
-    /// instead.</param>
+    /// <param name="DiffersFrom">The name of the snapshot whose restored copy did not match the live index, so that the drill took and
+    /// tested a new snapshot. Null if the result is not from such a new snapshot.</param>
     public sealed record Result(
         string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
     {

@@ -205,7 +205,8 @@ public sealed class RestorePlan
 
     private IEnumerable<Problem> NameProblems()
     {
-        // Refuse existing names here, because Elasticsearch would overwrite a closed index or a data stream's list of indices.
+        // Refuse to restore under a name that is already in use. Elasticsearch does not always refuse: it would overwrite a closed index,
+        // or replace a data stream's list of backing indices.
         var taken = Pending
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))

@@ -39,8 +39,8 @@ internal sealed record RestoreRecord(
     public string[]? WorkingKeys { get; init; }
 
     /// <summary>
-    /// The end time, in Unix milliseconds, of the newest snapshot when the restore began. Later snapshots contain partly restored data and
-    /// must not be used. Null means that everything comes from <see cref="Snapshot"/>.
+    /// A cutoff in Unix milliseconds: the end time of the last snapshot taken before the restore began. A resumed restore ignores later
+    /// snapshots, because they contain partly restored data. If null, the restore uses only <see cref="Snapshot"/>.
     /// </summary>
     public long? SnapshotsUntil { get; init; }
 
@@ -50,8 +50,9 @@ internal sealed record RestoreRecord(
     public string[]? Indices { get; init; }
 
     /// <summary>
-    /// The last snapshot for which the restore has finished correcting the restored indices' aliases. A resumed run does not change those
-    /// aliases again. An earlier Quorum release also listed the preceding snapshots here.
+    /// Tracks which aliases a resumed restore must leave alone. A restore works through its snapshots in order, and sets up the aliases of
+    /// each snapshot's indices. This array names the last snapshot for which that is done. An earlier Quorum release listed all such
+    /// snapshots.
     /// </summary>
     public string[] WithAliases { get; init; } = [];
 
@@ -62,15 +63,15 @@ internal sealed record RestoreRecord(
     public RestoreRecord? Earlier { get; init; }
 
     /// <summary>
-    /// Returns true if the aliases restored from the snapshot need no more correction. This is always true for a restore begun by an
-    /// earlier release, which did not correct aliases.
+    /// Returns true if a resumed restore can skip setting up the aliases of this snapshot's indices. Either that step is already done, or
+    /// the restore was begun by an earlier Quorum release that had no such step.
     /// </summary>
     /// <param name="order">The snapshots of the restore, in the order in which they are restored.</param>
     public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
         SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
     /// <summary>Returns true if a system index of an Elasticsearch feature was lost again after this restore had recovered it.</summary>
-    /// <param name="recorded">This record's snapshot.</param>
+    /// <param name="recorded">The snapshot that the unfinished restore was using.</param>
     public bool IsLostAgain(
         string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {
@@ -100,7 +101,10 @@ internal sealed record RestoreRecord(
         return others is null || all.Fits() ? all : Before(others.WithoutOldest());
     }
 
-    /// <summary>Omits the lists that do not fit into the SSM parameter. A resumed run can work without them.</summary>
+    /// <summary>
+    /// Drops the list of index names, the list of API keys or both, if the restore's saved state is too large for its SSM parameter. A
+    /// restore can be resumed without these lists.
+    /// </summary>
     private RestoreRecord Shortened()
     {
         var withoutKeys = this with { WorkingKeys = null };

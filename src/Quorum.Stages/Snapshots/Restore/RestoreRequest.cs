@@ -56,7 +56,8 @@ public sealed partial record RestoreRequest(
     internal static RestoreRequest Read(
         string? snapshot, string? indices, string? features, string? prefix, string? from, string? before, bool replaces)
     {
-        // By default, --restore-replace restores all of the other cluster's data, but keeps this cluster's settings and policies.
+        // Without --restore-indices, --restore-replace selects all indices ("*"). An empty list would mean a full restore, which would also
+        // overwrite this cluster's settings and policies.
         var indexNames = indices?.Split('+') ?? (replaces ? ["*"] : []);
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)

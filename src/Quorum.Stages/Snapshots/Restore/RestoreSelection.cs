@@ -130,7 +130,10 @@ public static partial class RestoreSelection
         return start is null || Matches($"{start.TrimEnd('-')}-*", snapshot) || Matches(start, snapshot);
     }
 
-    /// <summary>Refuses a full restore if user data exists only in snapshots that cover a part of the cluster.</summary>
+    /// <summary>
+    /// Throws if any of the snapshots contains user data. This is called when a restore of the entire cluster has found no full snapshot.
+    /// The error advises restoring index by index instead.
+    /// </summary>
     private static void RequireNoData(List<SnapshotContent> partial)
     {
         var held = FullSnapshots.UserNames(partial.SelectMany(each => each.Indices));
@@ -160,7 +163,7 @@ public static partial class RestoreSelection
             }
             else if (IsRequested(stream))
             {
-                // Elasticsearch keeps ".ds-" in front when it renames a data stream.
+                // Elasticsearch inserts the prefix after ".ds-". For example, .ds-logs-000001 is restored as .ds-restored-logs-000001.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
             }
             else if (names.Contains(index))

@@ -77,8 +77,8 @@ public sealed record RestoreSite(
     }
 
     /// <summary>
-    /// Returns a message for each reason why the indices do not fit. An index's tier and replica count are only known if the original index
-    /// still exists in this cluster.
+    /// Returns a message for each data tier that the restore needs but the cluster lacks, and for a shortage of disk space. An index's tier
+    /// and replica count are read from the original index. If the cluster has no such index, defaults are assumed.
     /// </summary>
     public IEnumerable<string> Lacks(SnapshotContent snapshot, IReadOnlyList<RestoredIndex> indices)
     {

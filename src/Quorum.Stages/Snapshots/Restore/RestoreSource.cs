@@ -60,7 +60,7 @@ public sealed partial class RestoreSource
 
     public RepositoryGoal Repository { get; }
 
-    /// <summary>The bucket's name if neither that name nor the user specifies the bucket's region. Otherwise null.</summary>
+    /// <summary>The name of the source bucket if its region must still be looked up in S3. Null if the region is known.</summary>
     internal string? BucketWithoutRegion { get; }
 
     /// <summary>Identifies the bucket and the folder.</summary>
@@ -161,7 +161,10 @@ public sealed partial class RestoreSource
             readable.Any(allowed => $"{bucket}/{place.Folder}/".StartsWith($"{allowed.TrimEnd('/')}/", StringComparison.Ordinal));
     }
 
-    /// <summary>Throws if the bucket has no local copy. The embedded AWS has no S3 and uses a subfolder of the snapshot folder.</summary>
+    /// <summary>
+    /// Throws if the user has not copied the bucket's snapshots into the local cluster's snapshot folder. A local cluster cannot read from
+    /// S3.
+    /// </summary>
     private static void RequireLocalFolder(string path, QuorumSettings settings)
     {
         var folder = Path.Combine(settings.LocalSnapshotFolder, path);

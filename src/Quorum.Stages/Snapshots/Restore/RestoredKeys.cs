@@ -35,8 +35,8 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
-        // Elasticsearch stops listing an invalidated key after a week. A restored key therefore counts as invalidated if it comes from this
-        // cluster's own snapshot and was not among the valid keys just before the restore.
+        // If an API key is in this cluster's own snapshot but was not valid just before the restore, somebody must have invalidated it.
+        // Elasticsearch's list of invalidated keys is less reliable, because keys disappear from it after a week.
         var knowsAll = isOfThisCluster && worked is not null;
         var revoked = knowsAll ? revived : await KnownRevokedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);

@@ -38,8 +38,8 @@ internal sealed class RestoredLogins(
         $"find the elastic-password value from the time of the snapshot (aws ssm get-parameter-history), "
         + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Again}";
 
-    /// <exception cref="StageException">Neither the rescue login nor the superuser's password from the time of the snapshot is
-    /// available.</exception>
+    /// <exception cref="StageException">Restoring the users could lock Quorum out. The nodes have no rescue login (a user that a restore
+    /// does not change), and SSM lacks the superuser's password from the time of the snapshot.</exception>
     public async Task RequireFallbackLoginAsync(CancellationToken cancellation)
     {
         if (await WorkingRescueAsync(cancellation) is not null) return;
@@ -118,7 +118,8 @@ internal sealed class RestoredLogins(
         var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
         if (lacking.Count > 0)
             warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the commands that created them");
-        // Skip accounts that still have a password in SSM. They were not removed: only the SSM parameter with their login is missing.
+        // A restored login whose main SSM parameter is missing may have been removed since the snapshot. But if its separate password
+        // parameter still exists, the login was not removed, so leave it alone.
         var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
         foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
             warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
@@ -144,8 +145,8 @@ internal sealed class RestoredLogins(
             return $"the login {stranger.Name} was not restored, because it had been {fate}";
         }
 
-        // Mark the login as not managed by users.yml, because this cluster's file might not list it. If the file does list the login,
-        // applying the file makes the login managed again.
+        // The other cluster may have declared this login in its users.yml. Clear the "declared" flag, because this cluster's users.yml may
+        // not list the login. If it does, applying the file sets the flag again.
         await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
         var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
         return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}: {stranger.Command}";
@@ -169,8 +170,8 @@ internal sealed class RestoredLogins(
     }
 
     /// <param name="people">These users keep the snapshot's password.</param>
-    /// <returns>The users that have a password in SSM but are missing in the cluster. This happens after an interruption, because the list
-    /// of users from before the restore is kept only in memory.</returns>
+    /// <returns>The users that the restore removed and that Quorum could not recreate. Quorum keeps their definitions only in memory during
+    /// a restore, so an interruption loses them.</returns>
     private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
     {
         await PutBackRolesAsync(cancellation);

@@ -26,15 +26,13 @@ internal static class BalancerGuard
             .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
     }
 
-    /// <summary>
-    /// Returns true if the update was refused because it would replace the load balancer. A parameter file cannot override that refusal.
-    /// </summary>
+    /// <summary>Returns true if a stack update was refused because it would replace the load balancer.</summary>
     public static bool HasStopped(StageException refusal) => refusal.Message.Contains(Stopped, StringComparison.Ordinal);
 
     /// <summary>
-    /// Marks the load balancer as replaced if a subnet is swapped for another in the same zone. A plan that only compares the old and new
-    /// resource definitions shows that swap as an update. Moving to a different zone needs no replacement, because
-    /// <see cref="PreviousSubnets"/> applies that change in place.
+    /// Corrects a plan that was computed without Pulumi's preview. If the load balancer gets a different subnet in the same zone, such a
+    /// plan shows an update, but Pulumi would replace the load balancer. A move to another zone remains an update, because
+    /// <see cref="PreviousSubnets"/> applies it in place.
     /// </summary>
     public static StackPlan WithReplacement(StackPlan plan, ResourceGraph before, InfraConfig wanted)
     {

@@ -27,8 +27,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private string? _obstacle;
 
     /// <summary>
-    /// The settings for the first stack update, which keeps the load balancer's subnet in the zone being left. That zone's NAT gateway is
-    /// not kept, because the load balancer does not need it.
+    /// The cluster settings to deploy while the load balancer is still attached to the zone that the cluster is leaving. They keep that
+    /// zone's subnet, but not its NAT gateway, which the load balancer does not need.
     /// </summary>
     public QuorumSettings Kept => (_leaving, _zone) switch
     {
@@ -38,7 +38,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     };
 
     /// <summary>
-    /// The settings to preview, so that one plan shows the stack updates both before and after the old subnet is detached.
+    /// The cluster settings for Pulumi's preview. Leaving a zone takes two stack updates, and these settings make a single preview show the
+    /// changes of both.
     /// </summary>
     public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
 
@@ -49,7 +50,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private BalancerClient Client => new(stack.Clients.Signed, stack.Clients.SignedForAChange, stack.Clients.Ec2, cancellation);
 
     /// <summary>
-    /// Finds the subnets to remove. Queries AWS only if the stack's balancer has a subnet that the settings no longer use.
+    /// Finds the load balancer's subnets in zones that the cluster is leaving. Queries AWS only if the Pulumi state shows a load balancer
+    /// subnet that is no longer configured.
     /// </summary>
     public static async Task<PreviousSubnets> ReadAsync(ClusterStack stack, QuorumSettings settings, CancellationToken cancellation)
     {
@@ -60,7 +62,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     }
 
     /// <summary>
-    /// Removes the subnets from the load balancer and its Pulumi state. A failure is only a warning, because an unused subnet does no harm.
+    /// Detaches the load balancer from its subnets in zones that the cluster is leaving, and updates the Pulumi state. A failure causes
+    /// only a warning, because an unused subnet does no harm.
     /// </summary>
     /// <returns>True if the subnets were detached. Another stack update must then run to delete them.</returns>
     public async Task<bool> TryRemoveAsync(IClock clock)
@@ -98,7 +101,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the previous zone, because {_obstacle}. "
             + $"Each deployment tries again to remove the subnet; see {Advice.Docs("zone-lost")}";
 
-        // Log the warning too, because the stack update that follows a drain prints no summary of its own.
+        // Log the warning as well as returning it for the summary. The stack update that removes drained slots prints no summary, so the
+        // user would otherwise miss the warning.
         stack.Log.Warn(warning);
         return warning;
     }
@@ -115,7 +119,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         return staysInAGivenNetwork ? [.. present.Except(infra.SubnetIds)] : [];
     }
 
-    /// <returns>What prevents the removal, or null.</returns>
+    /// <returns>The reason why the old subnets cannot be detached from the load balancer, or null if there is no obstacle.</returns>
     private async Task<string?> CompareWithAwsAsync()
     {
         // A load balancer has only one subnet per zone, so it cannot keep an old subnet whose replacement is in the same zone.

@@ -26,7 +26,8 @@ internal sealed class ForeignThings(
         return SlotSpec.IsName(name) && family == SlotSpec.AwsName(cluster, name);
     }
 
-    /// <returns>A description of each resource, and of each location that could not be read.</returns>
+    /// <returns>A line for each resource that Quorum did not create. If the ECS cluster or the hosted zone cannot be read, a line reports
+    /// that failure.</returns>
     public async Task<List<string>> FindAsync()
     {
         var found = await OrUnreadAsync("the ECS cluster", ServicesAsync);

@@ -23,7 +23,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     /// </summary>
     public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
 
-    /// <summary>Configures the engine, and returns the plan that an update would then carry out.</summary>
+    /// <summary>Sets the Pulumi stack's configuration, and returns a preview of the update.</summary>
     public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
     {
         if (_config is null) await engine.ConfigureAsync(_config = Remembered(), cancellation);

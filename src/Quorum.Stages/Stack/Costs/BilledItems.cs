@@ -9,7 +9,7 @@ using Quorum.Stack.Costs;
 
 namespace Quorum.Provisioning.Plan;
 
-/// <summary>Counts the billable items in a resource graph.</summary>
+/// <summary>Counts what AWS bills for in a Pulumi stack, such as instances, volumes and NAT gateways.</summary>
 public static partial class BilledItems
 {
     private const int FreeIops = 3000, FreeMiBs = 125, MetricsOfDetailedMonitoring = 7;
@@ -90,7 +90,10 @@ public static partial class BilledItems
     private static IEnumerable<GraphResource> MetricsOf(GraphResource alarm) =>
         Parts(alarm, "metricQueries").SelectMany(query => Parts(query, "metric")).DefaultIfEmpty(alarm);
 
-    /// <summary>Returns the nested objects of an input, each wrapped as a resource so that the same accessors work on it.</summary>
+    /// <summary>
+    /// Returns the objects inside a resource's property, such as a launch template's <c>blockDeviceMappings</c>. Each object is wrapped as
+    /// a resource, so that its fields can be read with the same methods.
+    /// </summary>
     private static IEnumerable<GraphResource> Parts(GraphResource? resource, string input) => resource?.Input(input) switch
     {
         { ValueKind: JsonValueKind.Array } list => list.EnumerateArray().Select(part => resource with { Inputs = part }),

@@ -19,13 +19,13 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     internal const string NoChange = "No resource changes.\n";
 
     /// <summary>
-    /// The maximum numbers of added resources and of tag-only changes that a plan lists by name. The limits do not apply to other changes,
-    /// to removals, or to new resources that hold data or run a node.
+    /// Limits that keep a plan short: how many new resources it lists by name, and how many resources with only a tag change. New resources
+    /// that hold data or run a node are always listed, as are all other changes and removals.
     /// </summary>
     private const int MostAdditionsListed = 20, MostRetaggedListed = 5;
 
-    /// <param name="since">An earlier export of the stack's resources to compare with. If null, a plan for the embedded AWS is compared
-    /// with the resources that were last applied, and a plan for a real account takes its changes from Pulumi's preview.</param>
+    /// <param name="since">An earlier JSON export of the stack's resources, to compare the plan with. On the embedded AWS, the default is
+    /// the last deployed stack. On a real account there is no default, because Pulumi's preview reports the changes.</param>
     public static async Task<InfraPlan> MakeAsync(QuorumSettings settings, CancellationToken cancellation, string? since = null)
     {
         var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });

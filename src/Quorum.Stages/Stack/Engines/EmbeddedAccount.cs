@@ -6,7 +6,7 @@ using Quorum.Settings;
 
 namespace Quorum.Stack.Engines;
 
-/// <summary>The resources of the embedded AWS. These calls take the place of Pulumi's AWS provider.</summary>
+/// <summary>Lists, creates, updates and deletes resources in the embedded AWS, as Pulumi's AWS provider does in a real account.</summary>
 internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) : IDisposable
 {
     public Task<Report> ReportAsync(CancellationToken cancellation) => RequestAsync<Report>("apply", null, cancellation);
@@ -55,7 +55,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
     /// <param name="Balancer">The load balancer's address.</param>
     public sealed record Report(RecordedOnly[] NoLocalMeaning, SlotInstance[] Instances, string? Balancer)
     {
-        /// <summary>Adds the local addresses to the stack's outputs. On AWS, an address is known only once its instance runs.</summary>
+        /// <summary>Returns the stack's outputs with the local addresses of the slots and the load balancer filled in.</summary>
         public InfraOutputs Locate(InfraOutputs outputs)
         {
             var addresses = Instances.ToDictionary(each => each.Slot, each => each.Address);

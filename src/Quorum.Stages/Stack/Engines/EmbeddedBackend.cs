@@ -79,7 +79,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
     public void Unlock() => File.Delete(_lock);
 
-    // The line break comes first, so that it also ends a line which a killed run has left unfinished.
+    // Start each journal entry with a line break. If a killed run wrote only half an entry, the next entry still gets its own line.
     private static string TextOf(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";
 
     private static Line? LineOf(string text)

@@ -25,7 +25,8 @@ internal static class EmbeddedDrift
     }
 
     /// <summary>
-    /// Returns a resource as it will be in the account after an update. The provider removes only values that the stack has recorded.
+    /// Returns a resource as it will be in the account after an update. For example, a tag that somebody added by hand survives, because
+    /// Pulumi's provider removes only values that are in the Pulumi state.
     /// </summary>
     public static GraphResource Updated(GraphResource known, GraphResource inTheAccount, GraphResource wanted)
     {

@@ -146,8 +146,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
         var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
-        // If a new build declares the same resources, no update runs. Record that the saved resources match this build anyway, or every
-        // later run would have to run the Pulumi program again to find that out.
+        // The saved resources also serve as a cache of the Pulumi program's output. If a new build produces the same output, no stack
+        // update runs, so save the new cache key here. Otherwise every later command would run the program again.
         if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
         return _wanted ??= (wanted, wanted.Graph);
     }
@@ -205,7 +205,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var seen = EmbeddedDrift.Seen(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
         if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = seen };
 
-        // Mark the damaged resource with an input that the program does not declare, so that the next update repairs it.
+        // The embedded AWS reports this resource as damaged. Add a dummy input, so that the next stack update sees a difference and applies
+        // the resource again.
         var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
         return resource with { Id = found.Resource.Id, Inputs = JsonSerializer.SerializeToElement(inputs) };

@@ -29,7 +29,10 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
         return resources.Count == 0 ? StackState.Missing : new(StackState.Missing.Graph with { Resources = resources }, []);
     }
 
-    /// <summary>Deletes the list of kept resources. Call this after the rebuilt stack has been saved.</summary>
+    /// <summary>
+    /// Deletes <c>kept-by-destroy.txt</c>, in which older releases listed the resources that Destroy kept. Call this only after those
+    /// resources have been saved in the stack's state.
+    /// </summary>
     public void Finish() => File.Delete(_keptNames);
 
     /// <summary>Lists the account's resources. Returns null if the run is read-only and the list is unavailable.</summary>
