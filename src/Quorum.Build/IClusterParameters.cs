@@ -17,7 +17,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("AWS region")]
     sealed string? DeployRegion => TryGetValue(() => DeployRegion);
 
-    [Parameter("A new AWS region that this version of Quorum does not know yet; set it so that DeployRegion accepts that region")]
+    [Parameter("Allows an AWS region that Quorum does not know yet; set both this parameter and DeployRegion to the region's name")]
     sealed string? NewRegion => TryGetValue(() => NewRegion);
 
     [Parameter("The 12-digit ID of the AWS account to deploy into; any other account is refused")]
@@ -67,7 +67,8 @@ public interface IClusterParameters : INukeBuild
     [Parameter("A file in images/elasticsearch to use instead of config/elasticsearch.yml, e.g. elasticsearch.staging.yml")]
     sealed string? ElasticsearchYml => TryGetValue(() => ElasticsearchYml);
 
-    [Parameter("Another profile whose files in cluster/ also apply to this profile, e.g. prod for a restored copy of prod")]
+    [Parameter("Name of another profile whose files in the cluster/ folder this profile also uses; "
+        + "for example, 'prod' also applies cluster/users.prod.yml")]
     sealed string? ClusterFilesOf => TryGetValue(() => ClusterFilesOf);
 
     [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64', or 'linux/amd64+linux/arm64' for a multi-platform image")]
@@ -97,11 +98,12 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);
 
-    [Parameter("RotateSecrets, Deploy: confirms that your applications were restarted after the new CA was published, "
-        + "so the nodes may switch to that CA")]
+    [Parameter("RotateSecrets, Deploy: confirms that your applications have been restarted and now trust the new CA, "
+        + "so the nodes may switch to certificates from that CA")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
-    [Parameter("Known problems of the Elasticsearch version to accept, joined by +; accepted problems are recorded in the run's result")]
+    [Parameter("Allows an Elasticsearch version that Quorum refused because of known problems. "
+        + "Pass the problem names from the error message, joined by +; they are recorded in the run's result")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
@@ -110,7 +112,8 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Pairs)]
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
-    [Parameter("Allows this run to replace, delete or abandon the items that an error message named; join them by +, e.g. es-a2-data")]
+    [Parameter("Allows a change that Quorum refused, such as replacing or deleting a resource. "
+        + "Pass the names from the error message, joined by +, e.g. es-a2-data")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 

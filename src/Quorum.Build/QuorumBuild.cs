@@ -24,7 +24,8 @@ public abstract class QuorumBuild
 
     /// <summary>Runs the complete pipeline.</summary>
     public Target Deploy => _ => _
-        .Description("Brings the cluster up to date: builds, pushes, provisions, restarts and tests what changed")
+        .Description("Brings the cluster up to date: builds and pushes the image, updates the infrastructure "
+            + "and restarts the nodes as needed, then tests the cluster")
         .DependsOn<ISmokeTestCluster>(stage => stage.SmokeTestCluster);
 
     // The following targets are declared in the class, not in an interface, because a team may have private targets with the same names.
@@ -39,7 +40,8 @@ public abstract class QuorumBuild
 
     /// <summary>Exports definitions that were created manually in Elasticsearch, such as templates, to <c>cluster/</c>.</summary>
     public Target Export => _ => _
-        .Description("Writes the cluster's manually created definitions to cluster/, without secrets; never overwrites a file")
+        .Description("Saves the cluster's manually created definitions, such as templates and policies, as files in cluster/; "
+            + "omits secrets and never overwrites a file")
         .Executes(() => Session.RunAsync(Session.Commands.Export));
 
     /// <summary>Tests that CloudWatch alarms reach their recipients.</summary>
@@ -60,7 +62,7 @@ public abstract class QuorumBuild
 
     /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _
-        .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME gives you that person's login")
+        .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME writes that user's credentials to a file")
         .Executes(() => Session.RunAsync(Session.Commands.Kibana));
 
     /// <summary>Changes what the next deployment puts into the keystore.</summary>
@@ -76,12 +78,13 @@ public abstract class QuorumBuild
 
     /// <summary>Restarts nodes with the deployed configuration, regardless of which commit is checked out.</summary>
     public Target Restart => _ => _
-        .Description("Does a rolling restart of all nodes, or only --slot-to-restart; deploys no changes from this checkout")
+        .Description("Does a rolling restart of all nodes, or of the slots in --slot-to-restart; "
+            + "deploys no changes from this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.Restart));
 
     /// <summary>Recovers the cluster after a certificate has expired.</summary>
     public Target RenewCertificates => _ => _
-        .Description("Recovers from an expired certificate: issues new certificates and restarts the slots at the same time")
+        .Description("Recovers from an expired certificate: issues new certificates, then restarts all affected nodes at once")
         .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
 
     /// <summary>Renews certificates before they expire, without deploying any change from the checkout.</summary>

@@ -18,7 +18,10 @@ public sealed class SystemClock : IClock
     public DateTimeOffset Now => Time.GetUtcNow();
 
     internal static TimeProvider Time =>
-        IsBarred ? throw new InvalidOperationException("The real clock was used in virtual time.") : TimeProvider.System;
+        IsBarred
+            ? throw new InvalidOperationException(
+                "The real clock was used in a test that simulates time. Pass the test's IClock to the calling code.")
+            : TimeProvider.System;
 
     public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, Time, cancellation);
 }

@@ -132,7 +132,8 @@ internal sealed class BuildSession
         var limit = runsPulumi ? PulumiInterruptLimit : InterruptLimit;
         Thread.Sleep(limit);
         DataOutput.Errors.Say(
-            $"The command did not stop within {limit.TotalSeconds:0} s and was killed. Run the same command to continue.");
+            $"The command did not stop within {limit.TotalSeconds:0} s of the interrupt, and was killed. "
+            + "Run the same command to continue.");
         Environment.Exit(code);
     }
 }

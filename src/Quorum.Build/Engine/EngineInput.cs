@@ -177,7 +177,8 @@ internal static class EngineInput
         // Nuke throws InvalidOperationException when it cannot prompt for the password.
         catch (Exception error) when (error is TargetInvocationException or InvalidOperationException)
         {
-            const string right = "expected a value that was encrypted with 'nuke :secrets', and the password to decrypt it";
+            const string right = "the value could not be decrypted. Either the password is missing or wrong, "
+                + "or the value was not encrypted with 'nuke :secrets'";
             throw new InputException([new(value.Parameter.Name, InputProblem.Secret, right) { Place = value.Place }]);
         }
     }

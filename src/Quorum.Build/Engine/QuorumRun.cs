@@ -23,7 +23,9 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     private static BuildSession? _session;
 
     public static BuildSession Session =>
-        _session ?? throw new InvalidOperationException("The settings are not available yet. They are read before the first target runs.");
+        _session ?? throw new InvalidOperationException(
+            "The settings are not available yet, because Quorum loads them just before the first target runs. "
+            + "Move the code that uses them into a target's Executes block.");
 
     /// <summary>Runs this extension after Nuke has handled --help, and before the build's own <c>OnBuildInitialized</c>.</summary>
     public float Priority => -1000;

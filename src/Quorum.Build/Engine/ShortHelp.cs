@@ -17,14 +17,14 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
 
     private static readonly (string Name, string Text)[] Daily =
     [
-        (nameof(QuorumBuild.Deploy), "Builds, provisions, rolls and tests what changed"),
+        (nameof(QuorumBuild.Deploy), "Deploys your changes, then tests the cluster"),
         (nameof(IPlan.Plan), "Shows what Deploy would do"),
-        (nameof(IInspect.Status), "Shows the cluster's health and nodes; --watch, --json"),
-        (nameof(IInspect.Logs), "Prints the last hour of logs; --logs-of es-a1"),
+        (nameof(IInspect.Status), "Shows health and nodes; accepts --watch or --json"),
+        (nameof(IInspect.Logs), "Prints the last hour of logs, e.g. Logs --logs-of es-a1"),
         (nameof(IInspect.Curl), "Reads from Elasticsearch: Curl /_cat/nodes"),
         (nameof(IOperate.Connect), "Opens a local port to the cluster, for your own tools"),
         (nameof(ISnapshots.Snapshot), "Takes a snapshot now"),
-        (nameof(IOperate.Rollback), "Undoes the last roll"),
+        (nameof(IOperate.Rollback), "Undoes the last deployment that changed the nodes"),
         (nameof(ILocalCloud.LocalDown), "Stops the local cluster; --forget deletes its data"),
         (nameof(IDocs.Docs), "Lists the manual's pages, or shows one: Docs runbooks"),
     ];

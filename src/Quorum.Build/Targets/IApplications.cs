@@ -46,7 +46,7 @@ public interface IApplications : ISmokeTestCluster
     Target Application => _ => _
         .Description(
             "Gives an application a login for its own indices, and prints the connection settings; "
-            + "without a name, lists all logins")
+            + "without --application-name, lists all logins")
         .After<ISmokeTestCluster>(test => test.SmokeTestCluster)
         .Executes(() => Session.RunAsync(Session.Commands.Application));
 

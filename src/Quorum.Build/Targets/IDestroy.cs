@@ -7,20 +7,20 @@ namespace Quorum.Build;
 public interface IDestroy : ILocalCloud
 {
     [Parameter(
-        "Destroy: names of data volumes, the snapshot bucket or keys to delete too, joined by +; "
-        + "by default they are kept")]
+        "Destroy: also deletes these resources, joined by +, e.g. es-a1-data+snapshot-bucket; "
+        + "by default, the data volumes, the snapshot bucket and the KMS key are kept")]
     [ReadAs(ParameterKind.Names)]
     sealed string? DeleteData => TryGetValue(() => DeleteData);
 
     [Parameter(
-        "Destroy, Curl, Deploy, RestoreData, MoveIn, WipeSlot: the cluster's name, as a confirmation; it skips Destroy's prompt, "
-        + "lets Curl send a write, lets RestoreData, MoveIn and WipeSlot discard data, "
-        + "and lets Deploy undo deployed changes that the checkout does not contain")]
+        "Destroy, Curl, Deploy, RestoreData, MoveIn, WipeSlot: set this to the cluster's name to confirm a risky action. "
+        + "Destroy then skips its prompt. Curl may send a write. RestoreData, MoveIn and WipeSlot may discard data. "
+        + "Deploy may undo deployed changes that are missing from your git checkout")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _
         .Description(
             "Deletes the infrastructure after you confirm; "
-            + "keeps data volumes, snapshots and keys unless you list them in --delete-data")
+            + "keeps data volumes, snapshots and the KMS key unless you list them in --delete-data")
         .Executes(() => Session.RunAsync(Session.Commands.Destroy));
 }

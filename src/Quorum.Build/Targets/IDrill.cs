@@ -6,7 +6,8 @@ namespace Quorum.Build;
 public interface IDrill : ILocalCloud
 {
     [Parameter(
-        "Drill: the failure to cause: 'node', 'instance', 'zone', 'pause' (suspends a node), 'disk' (fills a disk) "
+        "Drill: the failure to cause: 'node' (kills a node's process), 'instance' (terminates an instance), "
+        + "'zone' (terminates a zone's instances), 'pause' (suspends a node), 'disk' (fills a disk) "
         + "or 'cut' (drops a node's transport traffic)")]
     sealed string? DrillKind => TryGetValue(() => DrillKind);
 

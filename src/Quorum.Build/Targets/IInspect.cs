@@ -28,7 +28,7 @@ public interface IInspect : ILocalCloud, IPlan
     [Parameter("Curl: GET, HEAD, PUT, POST or DELETE; the last three need --curl-as and --confirm")]
     sealed string? CurlMethod => TryGetValue(() => CurlMethod);
 
-    [Parameter("Curl: the body, as JSON or as @FILE; use a file for documents and passwords")]
+    [Parameter("Curl: the body, as JSON or as @FILE; a file keeps documents and passwords out of your shell's history")]
     sealed string? CurlBody => TryGetValue(() => CurlBody);
 
     [Parameter("Curl: the user to log in as (elastic, an application or a reader); defaults to a read-only user")]
@@ -43,7 +43,7 @@ public interface IInspect : ILocalCloud, IPlan
         .Executes(() => Session.RunAsync(Session.Commands.Plan));
 
     Target Status => _ => _
-        .Description("Shows the cluster's health, each node, and what to do about a problem; --watch, --json")
+        .Description("Shows the cluster's health, each node, and what to do about a problem; accepts --watch or --json")
         .Executes(() => Session.RunAsync(Session.Commands.Status));
 
     Target Logs => _ => _

@@ -30,7 +30,7 @@ public interface IOperate : ISmokeTestCluster
     [Parameter("Keystore: the file that holds the value; a relative path begins at the repository's root")]
     sealed string? KeystoreFile => TryGetValue(() => KeystoreFile);
 
-    [Parameter("Keystore: an earlier version of the setting to restore; its value is not shown")]
+    [Parameter("Keystore: restores an earlier value of the setting without printing it; pass the SSM parameter's version number")]
     sealed string? KeystoreVersion => TryGetValue(() => KeystoreVersion);
 
     [Parameter("Keystore: removes the setting")]

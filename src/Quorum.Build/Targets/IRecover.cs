@@ -25,14 +25,15 @@ public interface IRecover : ILocalCloud
     sealed string? RestorePrefix => TryGetValue(() => RestorePrefix);
 
     [Parameter(
-        "RestoreData: the source of the snapshots, which is another cluster's name, BUCKET/FOLDER/@REGION, "
-        + "a folder in this cluster's bucket (e.g. moved/), or 'backup' for the backupBucket")]
+        "RestoreData: where the snapshots are. Pass one of: another cluster's name; an S3 location as BUCKET/FOLDER/@REGION; "
+        + "a folder in this cluster's bucket (e.g. moved/); or 'backup' for the bucket that the backupBucket option sets")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
 
     [Parameter("RestoreData: uses the last snapshot that finished before this time, e.g. 2027-01-31T14:05Z")]
     sealed string? RestoreBefore => TryGetValue(() => RestoreBefore);
 
-    [Parameter("RestoreData: deletes this cluster's indices and data streams before restoring from --restore-from; needs --confirm")]
+    [Parameter("RestoreData: deletes all of this cluster's indices and data streams (or only those that match --restore-indices), "
+        + "then restores from --restore-from; needs --confirm")]
     sealed bool RestoreReplace => TryGetValue<bool?>(() => RestoreReplace) ?? false;
 
     [Parameter("MoveIn: the bucket, folder and region of the old cluster's snapshots, e.g. my-backups/prod/@eu-west-1")]
@@ -46,13 +47,14 @@ public interface IRecover : ILocalCloud
     [ReadAs(ParameterKind.Names)]
     sealed string? MoveExcept => TryGetValue(() => MoveExcept);
 
-    [Parameter("MoveIn: the snapshot to restore in this round; defaults to the newest")]
+    [Parameter("MoveIn: which of the old cluster's snapshots this run restores; defaults to the newest")]
     sealed string? MoveSnapshot => TryGetValue(() => MoveSnapshot);
 
     [Parameter("MoveIn: the old cluster's URL without credentials; used to plan the move and to compare the indices")]
     sealed string? MoveOldCluster => TryGetValue(() => MoveOldCluster);
 
-    [Parameter("MoveIn: runs the last round, which compares the indices and makes them writable; stop the writers first")]
+    [Parameter("MoveIn: finishes the migration by copying the last changes, verifying the copied indices and making them writable; "
+        + "stop all writes to the old cluster first")]
     sealed bool MoveLast => TryGetValue<bool?>(() => MoveLast) ?? false;
 
     [Parameter("MoveIn: abandons the move; choose whether to 'delete' or 'keep' the indices that were already copied")]
@@ -61,14 +63,14 @@ public interface IRecover : ILocalCloud
     [Parameter("WipeSlot: the slot whose volume to erase, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);
 
-    [Parameter("WipeSlot: leaves the old volume untouched, and lets ProvisionInfra give the slot a new volume")]
+    [Parameter("WipeSlot: takes the slot's volume out of use instead of erasing it; run ProvisionInfra afterwards to create a new volume")]
     sealed bool NewVolume => TryGetValue<bool?>(() => NewVolume) ?? false;
 
     // The target is not named "Restore", because most Nuke builds use that name for restoring packages.
     Target RestoreData => _ => _
         .Description(
             "Restores indices, feature states or an entire cluster from a snapshot and checks them; "
-            + "repairs a red index in place")
+            + "can also repair a red index by restoring only its lost shards")
         .Executes(() => Session.RunAsync(Session.Commands.RestoreData));
 
     Target WipeSlot => _ => _

@@ -5,7 +5,8 @@ namespace Quorum.Build;
 /// <summary>Takes a snapshot, and proves that it can be restored.</summary>
 public interface ISnapshots : ILocalCloud
 {
-    [Parameter("RestoreDrill: name of the index to restore; defaults to the largest readable index")]
+    [Parameter("RestoreDrill: name of the index to restore; by default, Quorum chooses one regular index "
+        + "and one backing index of a data stream")]
     sealed string? DrillIndex => TryGetValue(() => DrillIndex);
 
     [Parameter(
@@ -21,6 +22,6 @@ public interface ISnapshots : ILocalCloud
         .Executes(() => Session.RunAsync(Session.Commands.Snapshot));
 
     Target RestoreDrill => _ => _
-        .Description("Tests the backup: restores one index under another name, compares it and removes it")
+        .Description("Tests the backup: restores an index under another name, compares the copy with the original, then deletes the copy")
         .Executes(() => Session.RunAsync(Session.Commands.RestoreDrill));
 }

@@ -9,7 +9,7 @@ public interface IStage : IClusterParameters
     internal sealed BuildSession Session => QuorumRun.Session;
 
     [Parameter(
-        "Plan, SmokeTestCluster, Smoke: an earlier result to compare with, "
-        + "e.g. artifacts/smoke.json from the last run")]
+        "Plan, SmokeTestCluster, Smoke: shows what has changed since an earlier run; "
+        + "pass that run's result file, e.g. artifacts/plan.json or artifacts/smoke.json")]
     sealed string? Since => TryGetValue(() => Since);
 }
