@@ -40,7 +40,9 @@ public static class HaltReason
         "check your permissions (ec2:DescribeInstances) and the network, then run again");
 
     public static Finding Refused(string refusal) => new(
-        "call-refused", refusal, $"to find the missing permission or quota, run {Advice.Verify}; fix it, then run again to resume");
+        "call-refused",
+        refusal,
+        $"if the error is about a permission or quota, run {Advice.Verify}; when the cause is fixed, run again to resume");
 
     // ---- others -------------------------------------------------------------------------------------------------------------------------
 
@@ -49,7 +51,7 @@ public static class HaltReason
 
     public static Finding OtherRevision(RollView view, int slot) => new(
         "other-revision",
-        $"somebody else set {view.NameOf(slot)} to {RevisionName(view.Ecs.Slots[slot].TaskDefinition)}, "
+        $"somebody else set {view.NameOf(slot)} to task definition {RevisionName(view.Ecs.Slots[slot].TaskDefinition)}, "
             + $"but this roll deploys {RevisionName(view.Goal.Slots[slot].Target)}",
         "find out who deployed, then run again to start a roll from the current state");
 
@@ -89,7 +91,7 @@ public static class HaltReason
         var missing = slot >= 0 ? $": {view.NameOf(slot)} has not joined{SlotFailure.Why(view, slot)}" : "";
         return new(
             "not-formed",
-            $"the first deployment has not formed a cluster{missing}{(view.Cluster.Unread is { } why ? $" ({why})" : "")}",
+            $"the first deployment has not formed a cluster{missing}{(view.Cluster.Unread is { } why ? $". Cluster status: {why}" : "")}",
             $"correct the cause and run again (there is no data yet, so all slots start afresh); to read the logs, run {Advice.Logs}"
                 + $"\nsee {Advice.Docs("slot-will-not-start")}");
     }
@@ -116,7 +118,7 @@ public static class HaltReason
 
     public static Finding BackFailed(RollView view, int slot) => new(
         "rollback-failed",
-        $"{view.NameOf(slot)} did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
+        $"{view.NameOf(slot)} was rolled back, but did not start with the earlier revision either{SlotFailure.Why(view, slot)}",
         $"{SlotFailure.ForMissingParameter(view, slot) ?? OfTheMachine(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     private static string OfTheMachine(RollView view, int slot) =>
@@ -131,7 +133,7 @@ public static class HaltReason
     public static Finding VersionCannotGoBack(RollView view, int slot) => new(
         "version-cannot-go-back",
         $"{view.NameOf(slot)} did not start with Elasticsearch {view.Goal.Slots[slot].Version}{SlotFailure.Why(view, slot)}. "
-            + "The slot cannot be rolled back, because the new version may have opened the data, "
+            + "Quorum does not roll the slot back automatically, because the new version may have opened the data, "
             + $"and {view.Record.PreviousOf(slot)?.Version.ToString() ?? "the older version"} refuses such data",
         $"{SlotFailure.WaysOut(view, slot)}\nsee {Advice.Docs("failed-upgrade")}");
 
@@ -147,7 +149,7 @@ public static class HaltReason
 
     public static Finding InstanceLost(RollView view, int slot) => new(
         "instance-lost",
-        $"{view.NameOf(slot)} cannot start: ECS has no ACTIVE container instance with this slot's attribute",
+        $"{view.NameOf(slot)} cannot start: ECS has no ACTIVE container instance for this slot",
         $"to find the cause, run {Advice.Status}; run again when the slot has an instance");
 
     /// <summary>Only a person can find out why none comes: quota, capacity of the zone, the AMI, user data.</summary>
@@ -157,7 +159,7 @@ public static class HaltReason
         return new(
             "instance-late",
             $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
-                + $"(expected {view.Goal.Slots[slot].Launch?.InWords}; time limit {Words.Span(view.Policy.InstanceBudget)})",
+                + $"(expected within {Words.Span(view.Policy.InstanceBudget)}, from {view.Goal.Slots[slot].Launch?.InWords})",
             $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
                 + $"run again after an instance has registered with ECS (ECS then starts {view.NameOf(slot)} automatically). {FormerAmi}");
     }

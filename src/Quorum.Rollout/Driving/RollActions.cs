@@ -205,7 +205,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         foreach (var slot in slots)
         {
             var target = Goal.Slots[slot].Target
-                ?? throw new InvalidOperationException($"{Goal.Slots[slot].Name} has no service and no target revision");
+                ?? throw new InvalidOperationException(
+                    $"Quorum cannot create the ECS service of {Goal.Slots[slot].Name}, because the slot has no task definition to deploy");
             NoteWrite(slot, await world.Ecs.CreateAsync(slot, target, CancellationToken.None));
         }
         Created |= slots;

@@ -5,12 +5,12 @@ public static class WhereItStands
 {
     public static string Say(Observation observation, Goal goal, Policy policy)
     {
-        if (observation.Ecs.Unread is not null) return "cancelled before ECS could be read; nothing was changed by the last step";
+        if (observation.Ecs.Unread is not null) return "cancelled; the state of the slots is unknown, because ECS could not be read";
         var view = new RollView(observation, goal, policy);
         var parts = new List<string>();
         Add("on the new revision", view.Up & observation.Record.TouchedSlots);
         Add("down", view.Stopped);
-        Add("down, instance not replaced yet", view.ToReplace);
+        Add("down, with the instance not replaced yet", view.ToReplace);
         Add("down, waiting for a new instance", view.AwaitingInstance);
         Add("being stopped", view.Stopping);
         Add("being started", view.Starting);
@@ -21,7 +21,7 @@ public static class WhereItStands
 
         void Add(string what, SlotSet slots)
         {
-            if (!slots.IsEmpty) parts.Add($"{what}: {goal.Names(slots)}");
+            if (!slots.IsEmpty) parts.Add($"{goal.Names(slots)} {(slots.Count == 1 ? "is" : "are")} {what}");
         }
     }
 }

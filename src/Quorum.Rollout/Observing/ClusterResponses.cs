@@ -30,7 +30,7 @@ internal sealed record ClusterResponses(
         get
         {
             var clusters = Uuids.Where(uuid => !string.IsNullOrEmpty(uuid)).Distinct().ToList();
-            if (clusters.Count > 1) return $"the responses come from different clusters: {string.Join(", ", clusters)}";
+            if (clusters.Count > 1) return $"the responses come from different clusters, with the UUIDs {string.Join(", ", clusters)}";
 
             if (Master is null) return "there is no elected master";
             if (!Nodes.Contains(Master)) return "the cluster's responses disagree: the elected master is not in the list of nodes";

@@ -18,20 +18,22 @@ internal static class DecisionText
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
-            DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready: {why}" : "")}",
+            DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready. For now, {why}" : "")}",
             DecisionKind.Unsuppress =>
-                $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots} (node shutdown API)")}",
+                $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots} from the node shutdown API")}",
             DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
             DecisionKind.CancelMoves when observation.Memory.BytesLeft is null =>
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
             DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, so that missing copies recover first",
-            DecisionKind.DrainEarly => $"take {slots} out of the load balancer while the previously restarted slots recover",
+            DecisionKind.DrainEarly =>
+                $"take the next slots ({slots}) out of the load balancer while the previously restarted slots recover",
             DecisionKind.PutBack => $"put {slots} back into the load balancer, because the planned restart is postponed",
             DecisionKind.ReleaseSet => $"cancel the restart of {slots} for now: {why}",
             DecisionKind.CloseSet => $"{slots} rejoined and recovered",
             DecisionKind.MarkBootstrapped => "record that the cluster has formed, so that an empty node never forms a second cluster",
-            DecisionKind.TurnBack => $"{why}; the Elasticsearch version is unchanged, so Quorum rolls back "
-                + $"{goal.Names(observation.Record.TouchedSlots)} to the previous revision, in reverse order",
+            DecisionKind.TurnBack => $"{why}. Quorum rolls back "
+                + $"{goal.Names(observation.Record.TouchedSlots)} to the previous revision, in reverse order. "
+                + "A rollback is safe, because the Elasticsearch version is unchanged",
             DecisionKind.Complete => decision.Slots.IsEmpty ? "every slot runs its target revision" : $"completed: {slots}",
             DecisionKind.RolledBack => $"rolled back: {slots}",
             DecisionKind.Halt => $"halted by {decision.Why?.Name}: {why}",
@@ -50,7 +52,7 @@ internal static class DecisionText
         WaitFor.Soak => $"waiting until canary {slots} has run for {Words.Span(policy.CanarySoak)}",
         WaitFor.Balancer => $"waiting until the load balancer stops sending new connections to {slots}",
         WaitFor.BackInBalancer => "waiting until the load balancer uses every slot again",
-        WaitFor.WholeZone => $"waiting briefly, so that more slots can restart together with {slots}: {why}",
+        WaitFor.WholeZone => $"waiting briefly, so that more slots can restart together with {slots}. For now, {why}",
         WaitFor.Recovery => $"waiting for recovery: {why}",
         WaitFor.Rule => $"waiting because of rule {decision.Why?.Name}: {why}",
         WaitFor.Reading when why.Length == 0 => "reading the current state again",
@@ -59,8 +61,8 @@ internal static class DecisionText
 
     private static string Suppression(Observation observation, Policy policy) =>
         policy.Suppression == SuppressionMode.RestartRecord && observation.Cluster.ShutdownRecordsUsable
-            ? "restart records"
-            : "allocation.enable: primaries";
+            ? "using the node shutdown API"
+            : "by setting allocation.enable: primaries";
 
     private static string Replaced(SlotSet slots, Observation observation, Goal goal)
     {

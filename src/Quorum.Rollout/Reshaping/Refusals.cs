@@ -47,7 +47,7 @@ internal static class Refusals
     /// <param name="slots">The names of the slots that leave or change their roles.</param>
     public static Finding VersionAndShape(string from, string to, string slots) => new(
         "version-and-shape",
-        $"one deployment cannot both change Elasticsearch from {from} to {to} and remove slots or change their roles: {slots}",
+        $"one deployment cannot both change Elasticsearch from {from} to {to} and remove slots or change their roles (affected: {slots})",
         "use two deployments: first change only the version, then change the slots");
 
     private static IEnumerable<Finding> TooFewMasters(ReshapeView view)
@@ -82,7 +82,7 @@ internal static class Refusals
     {
         var name = Layout.NameOf(tier);
         var loss = $"tier {name} would lose its last node";
-        var keep = $"keep a group with the role {name}";
+        var keep = $"keep a node group with the role {name}";
 
         var first = shards.FirstOrDefault();
         if (first is null) return new("tier-last-node", $"{loss}, but new indices need a node in this tier", keep);

@@ -55,7 +55,7 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
         return Kind switch
         {
             ReshapeKind.Roll => Slots.IsEmpty ? "deploy to the slots whose node roles do not change" : $"start {names}",
-            ReshapeKind.Revive => $"start {names} again, because the cluster lacks a master or a shard copy",
+            ReshapeKind.Revive => $"start {names} (currently down), whose master vote or shard copies the cluster may need",
             ReshapeKind.Drain => $"drain {names}",
             ReshapeKind.MarkForRemoval => $"mark {names} for removal",
             ReshapeKind.LeaveVoting => $"take {names} out of the voting configuration",

@@ -11,10 +11,10 @@ internal static class ReshapeReason
     public const string SeeVoters =
         "to find out which nodes vote, see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
-    public static readonly Finding Settling = new("settling", "ECS may not show the last change yet", "run again");
+    public static readonly Finding Settling = new("settling", "waiting for ECS to show the latest change", "run again");
 
     public static readonly Finding Balancer =
-        new("balancer", "the load balancer may still send connections to the slots that are being removed", "run again");
+        new("balancer", "waiting until the load balancer stops sending connections to the slots that are being removed", "run again");
 
     public static Finding Draining(ReshapeView view, SlotSet slots)
     {
@@ -39,11 +39,12 @@ internal static class ReshapeReason
     }
 
     public static Finding StillVotes(ReshapeView view, SlotSet slot) =>
-        new("still-votes", $"{view.Goal.Names(slot)} is still in the voting configuration", SeeVoters);
+        new("still-votes", $"{view.Goal.Names(slot)} was excluded from voting, but is still in the voting configuration", SeeVoters);
 
     public static Finding InUseAgain(string slot, bool votes) => new(
         "in-use-again",
-        $"{slot} {(votes ? "is in the voting configuration" : "holds shard copies")} again, so it cannot change its roles now",
+        $"the roles of {slot} cannot change now: Quorum had {(votes ? "excluded the slot from voting" : "drained the slot")}, "
+            + $"but {slot} {(votes ? "is in the voting configuration" : "holds shard copies")} again",
         "check that nobody else is changing the cluster's allocation filters or voting exclusions; then run again");
 
     public static Finding Stopping(ReshapeView view, SlotSet slots) => new(

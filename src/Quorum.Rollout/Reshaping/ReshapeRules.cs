@@ -74,7 +74,7 @@ internal static class ReshapeRules
 
         return new(
             $"shard {shard} has no started copy on a slot that stays in the cluster, "
-                + $"so its only copy may be on {view.Goal.Names(leaving)}",
+                + $"so its only copy may be on {view.Goal.Names(leaving)}, which this deployment would remove",
             $"start the slot that has the copy, or restore or delete index {shard.Index}; then run again. "
                 + $"See {ExplainAllocation(shard, primary: true)}");
     }
@@ -123,8 +123,9 @@ internal static class ReshapeRules
         if (voting >= least && others >= least) return null;
 
         return new(
-            $"the cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
-                + $"without {view.Goal.Names(slots)}; both numbers must be at least {least}",
+            $"this step requires at least {Count(least, "voting node")} now, and {Count(least, "master-eligible node")} afterwards. "
+                + $"The cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
+                + $"without {view.Goal.Names(slots)}",
             ReshapeReason.SeeVoters);
     }
 }

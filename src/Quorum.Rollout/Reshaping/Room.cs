@@ -62,7 +62,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     {
         var names = tiers.Select(tier => Layout.NameOf(tier.Key)).Order(StringComparer.Ordinal);
         var shrinks = tiers.Any(tier => !before.Serving(tier.Key).IsWithin(after.Serving(tier.Key) - emptied));
-        return new(string.Join(" and ", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
+        return new(string.Join("/", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
     }
 
     private IEnumerable<Finding> TooFewNodes(Pool pool)
@@ -115,7 +115,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
                    same.Key.Name,
                    $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
                    "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
-                       + $"PUT /{same.First().Index}/_settings");
+                       + $"PUT /{same.First().Index}/_settings"
+                       + (_common is null ? "" : "; for a cluster-wide filter, use PUT /_cluster/settings"));
     }
 
     private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)

@@ -23,14 +23,14 @@ public static class AllRules
 
     internal static readonly RollRule KeepsShards = new(
         ShardRules.Name,
-        "a shard copy fails to start on a slot, or a slot's new attributes do not match the allocation filter of an index that it held",
+        "a shard copy fails to start on a slot, or a restarted slot no longer matches the allocation filter of one of its indices",
         NoWait,
         ShardRules.KeepsShards);
 
     /// <summary>The only rule that concerns a slot that is down anyway.</summary>
     internal static readonly RollRule UpgradePath = new(
         "upgrade-path",
-        "a slot would be downgraded, skip a major version, or make another version change that the list of known versions refuses",
+        "a slot would be downgraded, skip a major version, or make another version change that Quorum lists as unsafe",
         NoWait,
         NodeRules.UpgradePath);
 
@@ -82,7 +82,8 @@ public static class AllRules
         new("one-zone", "slots in more than one zone would be down at the same time", Recovery, TopologyRules.OneZone),
         new(
             "voters-under-half",
-            "a master-eligible slot would restart, and the voting configuration is incomplete or at least half of its nodes would be down",
+            "a master-eligible slot would restart while the voting configuration is incomplete, "
+                + "or its restart would leave at least half of the voting nodes down",
             ShortWait,
             TopologyRules.VotersUnderHalf),
         new(

@@ -22,7 +22,7 @@ internal static class ClusterRules
     /// </summary>
     public static Obstacle? Green(RollView view, SlotSet set)
     {
-        const string goesOn = "the roll continues when the shards have recovered; watch GET /_cat/recovery?active_only=true";
+        const string goesOn = "watch GET /_cat/recovery?active_only=true; if the roll has halted, run again when the shards have recovered";
         var cluster = view.Cluster;
         // Their restart is what may bring the copies back.
         if (!set.IsEmpty && set.IsWithin(view.Unfit & view.Outdated)) return null;
@@ -75,8 +75,9 @@ internal static class ClusterRules
         if (BeingEmptied(view) is { IsEmpty: false } emptied)
         {
             return new(
-                $"shards would be unable to return to {view.Goal.Names(emptied)} after a restart, because of the filter {cluster.Filter}",
-                $"wait until the shards have moved away, or set the filter to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
+                $"the filter {cluster.Filter} is draining {view.Goal.Names(emptied)}, "
+                    + "so the shards that are still there would be unable to return after a restart",
+                $"wait until the drain has finished, or set the filter to null with PUT /_cluster/settings; {OrSkip("no-leftovers")}");
         }
         if (!cluster.VotingExclusions.IsEmpty)
         {

@@ -22,7 +22,8 @@ internal static class CopyRules
             if (IsLeftAfterMoves(shard, set, needed: 1)) return Moving(view, shard);
 
             return new(
-                $"shard {shard} has no started copy outside the slots that would restart: it is on {view.Goal.Names(shard.Placed)}",
+                $"shard {shard} has no started copy outside the slots that would restart, so it would be unavailable. "
+                    + $"The shard is on {view.Goal.Names(shard.Placed)}",
                 $"{HowToGetAReplica(view, shard)}; then run again");
         }
         return null;
@@ -30,7 +31,8 @@ internal static class CopyRules
 
     /// <summary>If ILM pins an index to an old node during a stop, that node can be left with the only copy of a shard.</summary>
     private static string HowToGetAReplica(RollView view, ShardView shard) => view.AwaitedByShrinks.ContainsKey(shard.Index)
-        ? "find an upgraded node in the index's tier (GET /_cat/nodes?full_id=true&h=id,name,version), and move the shrink to that node: "
+        ? "move the index's ILM shrink, which is stuck on a node with the old version. "
+            + "Find an upgraded node in the index's tier (GET /_cat/nodes?full_id=true&h=id,name,version), and pin the index to its ID: "
             + $$"""PUT /{{shard.Index}}/_settings {"index.routing.allocation.require._id":"ID"}"""
         : $"find and fix what keeps the replica from starting in another zone: {ExplainAllocation(shard, primary: false)}";
 

@@ -19,8 +19,8 @@ internal static class NodeRules
         return new(
             $"{name} came back as node {view.Cluster.Nodes[slot]?.Id} instead of node {view.Record.NodeOf(slot)}…, so it is not "
                 + $"using its previous data",
-            $"no other slot was touched. Check that path.data of {name} is on the correct volume. If it is not, run {Advice.Rollback}, or "
-                + $"deploy a fix. If the volume is correct (it may have been emptied on purpose), continue without this rule: "
+            $"check that path.data of {name} is on the correct volume. If it is not, run {Advice.Rollback}, or "
+                + $"deploy a fix. If the volume is correct, for example if you emptied it on purpose, continue without this rule: "
                 + $"{Advice.Again.With("--skip-rules", "same-node")}");
     }
 
@@ -108,12 +108,13 @@ internal static class NodeRules
             var stop = IsBad(view, service.LastKilled) ? service.LastKilled! : service.LastStop;
             if (!IsBad(view, stop)) continue;
             var exit = stop!.ExitCode is { } code ? $"exit code {code}" : "no exit code";
-            var took = stop.Took is { } time ? $", {Span(time)}" : "";
+            var took = stop.Took is { } time ? $" after {Span(time)}" : "";
             return new(
-                $"Elasticsearch on {view.NameOf(slot)} did not stop cleanly ({exit}{took}, stop timeout {Span(view.Policy.StopTimeout)})",
+                $"Elasticsearch on {view.NameOf(slot)} did not stop cleanly "
+                    + $"({exit}{took}; the stop timeout is {Span(view.Policy.StopTimeout)})",
                 $"look for an OOM kill or a slow flush with {Advice.Logs.With("--logs-of", view.NameOf(slot))}; "
                     + "if the shutdown was slow, raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT; "
-                    + "then run again: the slot is back, and the roll continues from here");
+                    + "then run again to resume the roll (the slot is already back)");
         }
         return null;
     }
