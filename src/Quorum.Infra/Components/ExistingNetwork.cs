@@ -73,7 +73,8 @@ internal sealed class ExistingNetwork
 
         var unmet = new List<string>();
         if (subnet.VpcId != config.VpcId) unmet.Add($"a subnet of {config.VpcId}; it is in {subnet.VpcId}");
-        if (subnet.AvailabilityZone != zone) unmet.Add($"a subnet in {zone}; it is in {subnet.AvailabilityZone}");
+        if (subnet.AvailabilityZone != zone)
+            unmet.Add($"a subnet in {zone}; it is in {subnet.AvailabilityZone}. List one subnet per zone, in the order of zoneLetters");
         if (subnet.MapPublicIpOnLaunch) unmet.Add("a private subnet; this subnet assigns public IP addresses to its instances");
         return unmet;
     }

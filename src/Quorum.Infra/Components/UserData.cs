@@ -26,7 +26,7 @@ public static class UserData
         foreach (var (name, value) in Placeholders(config, slot, hostedZone))
         {
             if (!value.All(IsSafeInShell))
-                throw new InvalidOperationException($"{name} = {value} contains characters that are unsafe in a shell script");
+                throw new InvalidOperationException($"{name} = {value} has characters that are unsafe in the EC2 user data script");
             script = script.Replace($"@{name}@", value, StringComparison.Ordinal);
         }
 

@@ -14,10 +14,10 @@ public sealed partial record InfraConfig
     [Option("the cluster's name: 2 to 24 lower-case letters, digits and single hyphens")]
     public required string ClusterName { get; init; }
 
-    [Option("the AWS region, which must match `aws:region`; China, GovCloud and isolated regions are not supported")]
+    [Option("the AWS region, which must match Pulumi's setting `aws:region`; China, GovCloud and isolated regions are not supported")]
     public required string Region { get; init; }
 
-    [Option("the 12-digit AWS account ID; the provider refuses any other account")]
+    [Option("the 12-digit AWS account ID; Pulumi refuses to deploy to any other account")]
     public required string AccountId { get; init; }
 
     [Option("the letters of the three availability zones; they also appear in slot names", Example = "a,b,d")]
@@ -62,8 +62,9 @@ public sealed partial record InfraConfig
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
-        "the slots' AMI; defaults to [the pinned or recommended AMI](getting-to-aws.md#8-amis). The deploy role can launch "
-            + "your own AMI only if it has the cluster's `quorum:cluster` tag",
+        "the slots' AMI; defaults to [the AMI in `infra/ami.lock.json`](getting-to-aws.md#8-amis) if one is pinned, "
+            + "otherwise to the AMI that AWS recommends for ECS. "
+            + "Tag your own AMI with `quorum:cluster` = the cluster's name, so that GitHub's deploy role can launch it",
         Example = "ami-0123456789abcdef0")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string AmiId { get; init; } = "";
@@ -71,11 +72,13 @@ public sealed partial record InfraConfig
     [Option("[groups of slots](node-groups.md) as JSON; a value that a group omits defaults to the cluster-wide setting")]
     public string NodeGroups { get; init; } = "";
 
-    [Option("written by the pipeline: slots that are being removed, and volumes that are kept", ByPipeline = true)]
+    [Option(
+        "set only by Quorum; lists the slots that are being removed, and the volumes of removed slots that are not deleted yet",
+        ByPipeline = true)]
     public string KeptSlots { get; init; } = "";
 
     [Option(
-        "written by the pipeline: resources that must switch to a new VPC or processor architecture",
+        "set only by Quorum; lists the resources that Pulumi must update because the VPC or the processor architecture changes",
         Example = "dns-zone",
         ByPipeline = true,
         Quiet = true)]
@@ -84,7 +87,9 @@ public sealed partial record InfraConfig
     [Option("private CIDR block of the VPC, /16 to /20")]
     public string VpcCidr { get; init; } = "10.42.0.0/16";
 
-    [Option("`zone` creates a NAT gateway per zone; `one` creates only one, so an outage of its zone cuts all slots off from the registry")]
+    [Option(
+        "`zone` creates a NAT gateway in each zone; `one` creates a single shared gateway. "
+            + "If the shared gateway's zone fails, no slot can reach the image registry through NAT")]
     [AllowedValues("zone", "one")]
     public string NatGateways { get; init; } = "zone";
 
@@ -107,7 +112,7 @@ public sealed partial record InfraConfig
     public bool LoadBalancer { get; init; } = true;
 
     [Option(
-        "private CIDR blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs)",
+        "private CIDR blocks of [clients in other VPCs](infrastructure.md#clients-in-other-vpcs) that may connect to the load balancer",
         Example = "10.7.0.0/16",
         Needs = "loadBalancer")]
     public IReadOnlyList<string> ClientCidrs { get; init; } = [];
@@ -127,7 +132,8 @@ public sealed partial record InfraConfig
     public string BastionInstanceType { get; init; } = "t3.micro";
 
     [Option(
-        "the bastion's AMI; defaults to [the pinned AMI](getting-to-aws.md#8-amis), or the slots' AMI if the architecture matches",
+        "the bastion's AMI; defaults to the slots' AMI. If the bastion has a different processor architecture, "
+            + "it uses [the ECS-optimised AMI](getting-to-aws.md#8-amis) for that architecture",
         Example = "ami-0123456789abcdef1")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
@@ -136,7 +142,7 @@ public sealed partial record InfraConfig
     public string BastionSshCidr { get; init; } = "";
 
     [Option(
-        "`IPv4:port` of one remote host that the slots may connect to, to [reindex from it](from-opensearch.md)",
+        "`IPv4:port` of a remote cluster to [reindex from](from-opensearch.md); allows outbound connections from the nodes to that address",
         Example = "10.7.0.15:9200",
         Quiet = true)]
     public string ReindexFrom { get; init; } = "";
@@ -147,14 +153,16 @@ public sealed partial record InfraConfig
     public int LogRetentionDays { get; init; } = 30;
 
     [Option("the encryption key: `aws` for AWS-managed keys, `own` for a key that this stack creates, or a key's ARN")]
-    [Matches($@"^own\z|{KeyArn}", "aws, own, or the ARN of a key")]
+    [Matches($@"^own\z|{KeyArn}", "\"aws\" (AWS-managed keys), \"own\" (Quorum creates a key), or the ARN of a KMS key, not an alias")]
     public string KmsKey { get; init; } = "aws";
 
     [Option("the SSM parameter with [your own certificate for port 9200](https-certificate.md)")]
     public string HttpsCertificate { get; init; } = "";
 
-    [Option("the roles' permissions boundary: `own` (only what the node roles need), `off`, or a policy ARN to apply to every role")]
-    [Matches($@"^off\z|{PolicyArn}", "own, off, or the ARN of a policy")]
+    [Option(
+        "the IAM permissions boundary: `own` (Quorum creates one that allows only what the nodes' IAM roles need), "
+            + "`off` (none), or the ARN of your policy, which applies to every role")]
+    [Matches($@"^off\z|{PolicyArn}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]
     public string PermissionsBoundary { get; init; } = "own";
 
     [Option("IAM path of every role, policy and instance profile", Example = "/teams/search/", Quiet = true)]
@@ -175,7 +183,7 @@ public sealed partial record InfraConfig
         Example = """["Patch Group","backup:*"]""",
         IsJson = true,
         Quiet = true)]
-    [Matches(@"(?s)^.{1,128}\z", "a tag's key of 1 to 128 characters")]
+    [Matches(@"(?s)^.{1,128}\z", "each entry to be a tag key that is not empty and has at most 128 characters")]
     internal IReadOnlyList<string> IgnoreTags { get; init; } = [];
 
     [Option(
@@ -185,7 +193,7 @@ public sealed partial record InfraConfig
         Quiet = true)]
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
-    [Option("time between [snapshots](snapshots.md), from `15m` to `12h`", Example = "30m", Quiet = true)]
+    [Option("time between [snapshots](snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
     [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
@@ -193,7 +201,7 @@ public sealed partial record InfraConfig
     [Range(2, 3650)]
     public int SnapshotDays { get; init; } = 14;
 
-    [Option("bucket and region of [a second snapshot repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
+    [Option("`BUCKET@REGION` of [a second snapshot repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
     [Matches(Config.BackupBucket.Form, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
     public string BackupBucket { get; init; } = "";
 
@@ -295,13 +303,14 @@ public sealed partial record InfraConfig
     public bool CreateGitHubProvider { get; init; } = true;
 
     [Option(
-        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); the workflows' roles get access to this "
-            + "stack's state. Defaults to the backend chosen by `pulumi login`",
+        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); defaults to the backend chosen by `pulumi login`. "
+            + "If you specify an S3 bucket, the IAM roles for GitHub Actions get access to this cluster's state there",
         Example = "s3://state/search")]
     public string StateBackend { get; init; } = "";
 
     [Option(
-        "the provider that encrypts secrets in Pulumi's state; the workflows' roles get access to its key. Empty means Pulumi's default",
+        "the provider that encrypts secrets in Pulumi's state; if empty, Pulumi uses its default. "
+            + "The IAM roles for GitHub Actions get access to the KMS key that you specify here",
         Example = "awskms://alias/state")]
     public string SecretsProvider { get; init; } = "";
 }

@@ -10,7 +10,7 @@ internal static partial class InfraConfigValidator
 
     private static IEnumerable<Rule> KibanaAddress(InfraConfig config)
     {
-        const string needsKibana = "this option only together with \"Kibana\": true";
+        const string needsKibana = "Kibana to be enabled; set \"Kibana\": true in the profile, or remove this option";
         var host = config.KibanaHost;
         yield return new(host == "" || config.Kibana, "kibanaHost", host, needsKibana);
 
@@ -33,12 +33,14 @@ internal static partial class InfraConfigValidator
         yield return new(
             blocks.Count == 0 || certificate != "",
             "kibanaCidrs", string.Join(',', blocks),
-            "this option only together with kibanaCertificate, which creates Kibana's load balancer");
+            "kibanaCertificate to be set too: this option applies to Kibana's load balancer, "
+                + "which Quorum creates only if you specify a certificate");
 
         yield return new(
             config.KibanaTimeout == InfraConfig.AlbIdleSeconds || certificate != "",
             "kibanaTimeout", $"{config.KibanaTimeout}",
-            "this option only together with kibanaCertificate; if you use your own load balancer, set the timeout there");
+            "kibanaCertificate to be set too: this option applies to Kibana's load balancer, "
+                + "which Quorum creates only if you specify a certificate. If you use your own load balancer, set the timeout there");
 
         var group = config.KibanaTargetGroup;
         var groups = config.Arn("elasticloadbalancing", "targetgroup/");

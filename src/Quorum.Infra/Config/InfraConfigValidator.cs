@@ -94,8 +94,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             !ReservedByAws.Any(start => name.StartsWith(start, StringComparison.Ordinal)),
             "clusterName", name,
-            $"a name that does not begin with {string.Join(", ", ReservedByAws)}, e.g. quorum-staging: AWS reserves these prefixes, "
-                + "and the security groups, load balancer and bucket are named after the cluster");
+            $"a name without a prefix that AWS reserves ({string.Join(", ", ReservedByAws)}), "
+                + "because the security groups, load balancer and bucket are named after the cluster");
     }
 
     private static IEnumerable<Rule> RegionAndAccount(InfraConfig config)
@@ -121,8 +121,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             Is(config.RepositoryName, EcrName),
             "repositoryName", config.RepositoryName,
-            "an ECR repository name: 2 to 256 lower-case letters, digits, and . _ - between them, "
-                + "parts separated by /, e.g. quorum/elasticsearch");
+            "an ECR repository name of 2 to 256 characters, e.g. quorum/elasticsearch; "
+                + "use lower-case letters and digits, with single dots, underscores, hyphens or slashes as separators");
         yield return new(
             !config.Kibana || config.KibanaRepositoryName.Length <= 256,
             "repositoryName", config.RepositoryName,
@@ -134,7 +134,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             KeptSlots.Read(config.KeptSlots) is not null,
             "keptSlots", "(unreadable)",
-            "the value that is written by ./build.sh ProvisionInfra");
+            "a value that Quorum has written; do not set this key by hand, but run ./build.sh ProvisionInfra");
     }
 
     private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
@@ -151,7 +151,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             !Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
             "httpsCertificate", https,
-            $"a parameter outside the SSM paths that Quorum manages, e.g. {config.ParameterPath}/https");
+            $"a different SSM path, e.g. {config.ParameterPath}/https, "
+                + "because Quorum manages the subfolders keystore, logins, roll, tls and users");
     }
 
     private static IEnumerable<Rule> KmsKey(InfraConfig config)
@@ -171,7 +172,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             AreFew(config.RestoreFrom, BucketOrFolder),
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"names of up to {MaxRestoreSources} snapshot buckets or folders in them, "
+            $"up to {MaxRestoreSources} snapshot buckets, each written as BUCKET or BUCKET/FOLDER without s3://, "
                 + "e.g. my-backups/prod or quorum-prod-snapshots-123456789012-eu-central-1");
         yield return new(
             AreFew(config.RestoreKeys, KeyArn),
@@ -194,8 +195,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"at most one source (up to {MaxSourceBesideBackup} characters) and one key in restoreKeys while backupBucket is set: "
-                + "more would exceed IAM's size limit for the permissions boundary");
+            $"at most one entry in restoreFrom (up to {MaxSourceBesideBackup} characters) and at most one in restoreKeys. "
+                + "With backupBucket also set, more entries would make the roles' permissions boundary too large for IAM");
     }
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
@@ -211,7 +212,7 @@ internal static partial class InfraConfigValidator
     private static IEnumerable<Rule> AlarmEmails(InfraConfig config)
     {
         foreach (var (address, count) in config.AlarmEmails.CountBy(each => each, StringComparer.OrdinalIgnoreCase))
-            yield return new(count == 1, "alarmEmails", address, "each address only once");
+            yield return new(count == 1, "alarmEmails", address, "each address only once, but your list repeats this address");
     }
 
     private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
@@ -271,7 +272,8 @@ internal static partial class InfraConfigValidator
             yield return new(
                 data is null || master is null || data.Arm == master.Arm,
                 "masterInstanceType", config.MasterInstanceType,
-                $"a type with the processor architecture of {config.InstanceType}; to mix architectures, use NodeGroups");
+                $"a type with the same processor architecture as the data nodes' type, {config.InstanceType}; "
+                    + "to mix architectures, use NodeGroups");
         }
 
         foreach (var type in config.FallbackInstanceTypes)
@@ -279,8 +281,8 @@ internal static partial class InfraConfigValidator
             yield return new(
                 config.Slots.Any(slot => slot.InstanceType == type || InstanceTypes.CanReplace(type, slot.InstanceType)),
                 "fallbackInstanceTypes", type,
-                WhyNoNodeType(type) ?? "a substitute for a slot's instance type, with the same processor architecture and at least as much "
-                    + "memory; a burstable type (t family) can replace only another burstable type");
+                WhyNoNodeType(type) ?? "a type with the same processor architecture and at least as much memory as the instance type "
+                    + "that it would replace; a burstable type (t family) can replace only another burstable type");
         }
 
         yield return new(
@@ -310,10 +312,10 @@ internal static partial class InfraConfigValidator
         yield return new(
             AreDistinct(config.ClientCidrs) && arePrivate,
             "clientCidrs", clients,
-            "different private IPv4 blocks with no host bits set, e.g. [\"10.7.0.0/16\", \"10.8.0.0/16\"]; or nothing");
+            "private IPv4 blocks with no host bits set and no duplicates, e.g. [\"10.7.0.0/16\", \"10.8.0.0/16\"]; or nothing");
 
         var principals = string.Join(',', config.EndpointPrincipals);
-        const string needsBalancer = "this option only if you also set \"loadBalancer\": true in InfraOptions";
+        const string needsBalancer = "a load balancer, which this option requires; set \"loadBalancer\": true in InfraOptions";
         yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
         yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
     }
@@ -330,8 +332,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             makesOwnVpc || hasSubnetPerZone,
             "subnetIds", string.Join(',', subnets),
-            "the id of one private subnet for each of zoneLetters, in that order, e.g. "
-                + "[\"subnet-0123456789abcdef0\", \"subnet-…\", \"subnet-…\"]; set subnetIds only together with vpcId");
+            "one private subnet ID for each availability zone, in the order of zoneLetters, e.g. "
+                + "[\"subnet-0123456789abcdef0\", \"subnet-…\", \"subnet-…\"]; vpcId must also be set");
     }
 
     private static IEnumerable<Rule> BastionSsh(InfraConfig config)
@@ -367,7 +369,7 @@ internal static partial class InfraConfigValidator
             isOneHost,
             "reindexFrom", shown,
             "one IPv4 address and its port, e.g. 10.7.0.15:9200, because security group rules cannot use host names; "
-                + "port 443 is always open and does not need this option");
+                + "omit this option for a source on port 443, since outbound traffic to that port is always allowed");
     }
 
     private static Rule RunsElasticsearch(string key, string type)
@@ -392,8 +394,10 @@ internal static partial class InfraConfigValidator
 
         if (key.Property.GetCustomAttribute<AllowedValuesAttribute>() is { } allowed)
         {
-            var choices = string.Join(", ", allowed.Values);
-            yield return new(allowed.IsValid(value), key.Name, text, $"one of {choices}");
+            var choices = value is string
+                ? string.Join(" or ", allowed.Values.Select(choice => $"\"{choice}\""))
+                : $"one of {string.Join(", ", allowed.Values)}";
+            yield return new(allowed.IsValid(value), key.Name, text, choices);
         }
 
         if (key.Property.GetCustomAttribute<MatchesAttribute>() is not { } form) yield break;

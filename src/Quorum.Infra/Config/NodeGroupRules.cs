@@ -68,19 +68,19 @@ internal static class NodeGroupRules
         if (zonesWithout.Count > 0)
         {
             yield return Problem(
-                $"(groups with no master in {string.Join(", ", zonesWithout)})",
+                $"(no master in {string.Join(", ", zonesWithout)})",
                 "every zone needs a master-eligible node; add the master role to a group that has a slot in each zone");
         }
         else if (crowded.Value > 0)
         {
             yield return Problem(
-                $"(groups with {crowded.Value} of {masters.Count} masters in {crowded.Key})",
+                $"({crowded.Value} of {masters.Count} masters in {crowded.Key})",
                 "expected fewer than half of the masters in any zone, so that the cluster survives the loss of that zone");
         }
         else if (Zones(electable) < 2)
         {
             yield return Problem(
-                "(groups with too many voting_only masters)",
+                "(too many voting_only masters)",
                 "at least two zones need an electable master, which is one without the role voting_only");
         }
     }
@@ -90,7 +90,7 @@ internal static class NodeGroupRules
         if (masters.Count <= MaxMasters) yield break;
 
         yield return Problem(
-            $"(groups with {masters.Count} masters)",
+            $"(a total of {masters.Count} masters)",
             $"expected at most {MaxMasters}; give the role master only to a small, dedicated group");
     }
 
@@ -104,12 +104,12 @@ internal static class NodeGroupRules
             {
                 var what = tier == NodeRole.Hot ? "data streams" : "indices";
                 yield return Problem(
-                    $"(groups with no slot for {tier})", $"new {what} would stay unassigned; give a group the role {tier} or data");
+                    $"(no node in the tier {tier})", $"new {what} would stay unassigned; give a group the role {tier} or data");
             }
             else if (Zones(members) == 1)
             {
                 yield return Problem(
-                    $"(groups with {tier} in one zone only)",
+                    $"(tier {tier} in one zone only)",
                     $"the tier's replicas need a second zone; give the group {members[0].Group} at least 2 slots");
             }
         }
@@ -118,14 +118,14 @@ internal static class NodeGroupRules
     private static IEnumerable<ConfigProblem> ClusterWide(InfraConfig config, IReadOnlyList<SlotSpec> slots)
     {
         if (slots.Count > NodeGroup.MaxSlots)
-            yield return Problem($"(groups with {slots.Count} slots)", $"expected at most {NodeGroup.MaxSlots}");
+            yield return Problem($"(a total of {slots.Count} slots)", $"expected at most {NodeGroup.MaxSlots}");
 
         var leavesDataSlotsOut = slots.Any(slot => slot is { HoldsData: true, Balanced: false });
         var balancedZones = Zones(slots.Where(slot => slot.Balanced));
         if (config.LoadBalancer && leavesDataSlotsOut && balancedZones < 2)
         {
             yield return Problem(
-                "(groups with too few slots behind the load balancer)",
+                "(too few slots behind the load balancer)",
                 "the load balancer needs targets in at least two zones; set LoadBalancer to true for a group with at least 2 slots");
         }
 

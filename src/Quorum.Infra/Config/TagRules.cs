@@ -20,14 +20,19 @@ internal static partial class TagRules
         var seen = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var (key, value) in config.Tags.Take(MostTags))
         {
-            var right = seen.Add(key) ? UnmetRequirement(key, value) : "each key only once: IAM ignores the case of tag keys";
-            if (right is not null) yield return new("tags", $"{key}: {value}", $"expected {right}");
+            var right = seen.Add(key)
+                ? UnmetRequirement(key, value)
+                : "each key only once; another of your tags has the same key in a different case, and IAM ignores case";
+            if (right is not null) yield return new("tags", $"{{ \"{key}\": \"{value}\" }}", $"expected {right}");
         }
 
         foreach (var pattern in config.IgnoreTags)
         {
             if (KeysOf(config).FirstOrDefault(key => Covers(pattern, key)) is { } own)
-                yield return new("ignoreTags", pattern, $"matches a tag that cannot be ignored, because Quorum sets {own} itself");
+            {
+                yield return new(
+                    "ignoreTags", $"[\"{pattern}\"]", $"Quorum sets {own} itself and cannot ignore that tag; narrow or remove this entry");
+            }
         }
     }
 
@@ -42,8 +47,8 @@ internal static partial class TagRules
     {
         if (key.Length is 0 or > LongestKey) return $"a key of 1 to {LongestKey} characters";
         if (value.Length > LongestValue) return $"a value of up to {LongestValue} characters";
-        if (Reserved.IsMatch(key)) return "another key: Name, quorum:… and aws:… are reserved";
-        if (value.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) return "a value that does not begin with aws:";
+        if (Reserved.IsMatch(key)) return "a different key, because \"Name\" and the prefixes \"quorum:\" and \"aws:\" are reserved";
+        if (value.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) return "a value that does not begin with \"aws:\"";
         if (!Allowed.IsMatch(key + value)) return "letters, digits, spaces and _ . : / = + - @, because IAM, ECS and SSM allow no others";
         if (key != key.Trim() || value != value.Trim()) return "no space before or after the key and the value";
 

@@ -82,8 +82,8 @@ public static class GraphExport
         if (outside.Count == 0) return;
 
         throw new RunException(
-            $"{string.Join(", ", outside)} would be missing from the plan, which covers only resources under the cluster component: "
-                + "in infra/, give each listed resource the Pulumi option Parent = cluster.");
+            $"{string.Join(", ", outside)} would be missing from the plan. A plan covers only resources under the cluster component. "
+                + "In infra/, give each resource named here the Pulumi option Parent = cluster.");
     }
 
     /// <summary>

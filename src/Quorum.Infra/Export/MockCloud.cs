@@ -44,7 +44,8 @@ internal class MockCloud(InfraConfig config) : IMocks
             State(("availabilityZone", zone), ("vpcId", config.VpcId), ("mapPublicIpOnLaunch", false)),
         "aws:ec2/getVpc:getVpc" or "aws:ec2/getSubnet:getSubnet" when config.VpcId.Length > 0 =>
             throw new NotSupportedException(
-                $"the Pulumi lookup {args.Token} cannot be resolved in a plan: a plan can look up only the cluster's own VPC and subnets"),
+                $"the Pulumi lookup {args.Token} cannot be resolved in a plan with these arguments. "
+                    + "A plan can look up a VPC or subnet only by an ID from the options vpcId and subnetIds"),
         _ => NotLookedUp(args),
     });
 
