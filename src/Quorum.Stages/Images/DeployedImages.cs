@@ -31,7 +31,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// <summary>Elasticsearch versions of the slots' present revisions, each once; empty when no cluster runs.</summary>
     /// <exception cref="StageException">ECS cannot be read.</exception>
     public Task<IReadOnlyList<string>> VersionsAsync(CancellationToken cancellation) => AwsFailures.Explain<IReadOnlyList<string>>(
-        "The running version cannot be read", Rights, async () =>
+        "The running Elasticsearch version cannot be read from ECS", Rights, async () =>
     {
         var versions = (await PresentContainersAsync(cancellation)).Select(VersionOf).Where(version => version.Length > 0);
         return [.. versions.Distinct().Order(StringComparer.Ordinal)];
@@ -40,7 +40,7 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// <summary>The one image and version that every slot has now; for a roll that changes something else.</summary>
     /// <exception cref="StageException">There is none, or slots have different ones.</exception>
     public Task<(PushedImage Image, string Version)> SingleAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        "The running image cannot be read", Rights, async () =>
+        "The image that the slots run cannot be read from ECS", Rights, async () =>
     {
         var containers = await PresentContainersAsync(cancellation);
         var found = containers.Select(container => (container.Image, Version: VersionOf(container))).Distinct().ToList();
@@ -52,7 +52,9 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
         var (image, version) = found[0];
         return image.Split('@') is [var repository, var digest]
             ? (new PushedImage(repository, "", digest), version)
-            : throw new StageException($"The slots' task definitions do not specify the image by digest: {image}", Advice.Deploy);
+            : throw new StageException(
+                $"This command needs the image's digest, but the slots' task definitions specify the image without one: {image}",
+                Advice.Deploy);
     });
 
     /// <summary>

@@ -19,14 +19,15 @@ public static class DockerfileLint
         ($@"^(?!({Known})\b)\S+", "is an unknown instruction", "correct the typing mistake, or end the line before it with a backslash"),
         (@"^(?!CMD)\w+$", "has no arguments", "complete or delete it"),
         ($@"^\w+ (--\S+ +)*--({ForBuildKit})\b", "needs BuildKit, but the image must also build with Docker's classic builder",
-            "remove the flag and use a plain COPY, which keeps execute bits"),
+            "write this step without the flag"),
         (@"^(RUN|COPY|ADD)\b.*?[\s;&|(]<<-?\s*[""']?[A-Z_]+",
             "is a here-document: it needs BuildKit, but the image must also build with Docker's classic builder",
             "COPY the text from a file"),
-        (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b", "is set by BuildKit only, and would be empty in Docker's classic builder",
-            "declare an ARG of your own and pass it"),
-        (@"^FROM (--\S+ +)*\S+:latest\b", "is a moving tag", "name a version and pin its digest in base.lock.json"),
-        (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "name the target as the last word"),
+        (@"\$\{?(BUILD|TARGET)(PLATFORM|OS|ARCH|VARIANT)\b\}?", "is set by BuildKit only, and would be empty in Docker's classic builder",
+            "replace the variable with its value, or with an ARG of your own that has a default value"),
+        (@"^FROM (--\S+ +)*\S+:latest\b", "uses a moving tag, so the image could change between builds",
+            "replace latest with a version; for the base image, also pin its digest in base.lock.json"),
+        (@"^(COPY|ADD) (--\S+ +)*[^\s[-]\S*$", "has a source and no target", "add the destination path after the source"),
     ];
 
     /// <returns>E.g. <c>Dockerfile line 3: COPY --chmod needs BuildKit → …</c>.</returns>

@@ -68,14 +68,14 @@ public sealed class EngineFinder(string? host = null)
         {
             throw new StageException(
                 $"Docker's current context cannot be used: {error.Message}",
-                $"Choose another with docker context use, or set {HostVariable} (ssh:// is not supported).",
+                $"Choose another context with docker context use, or set {HostVariable} (ssh:// is not supported).",
                 error);
         }
         catch (Exception error)
         {
             throw new StageException(
                 $"{HostVariable}={_host} cannot be used: {error.Message}",
-                $"Set {HostVariable}=unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported). "
+                $"Check that {HostVariable} has the form unix:///var/run/docker.sock or tcp://host:port (ssh:// is not supported). "
                     + "For TLS, check the files in DOCKER_CERT_PATH.",
                 error);
         }

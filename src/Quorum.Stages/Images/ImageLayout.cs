@@ -58,7 +58,7 @@ internal sealed class ImageLayout
     /// <param name="root">The team's repository.</param>
     public void CheckLinks(string root, Findings findings)
     {
-        Remedy remedy = "replace the link with the files themselves, or COPY the files from this folder to the link's target";
+        Remedy remedy = "replace the link with the real files, or add a COPY step that puts them where the link points in the image";
         foreach (var link in _brokenSources)
         {
             var problem = $"the link to {link.Target} does not point to a file in the build context";

@@ -160,7 +160,7 @@ public sealed partial record ImageSource(
     // would look like a configuration change, and Quorum might roll it back, although Elasticsearch cannot be downgraded.
     private static void CheckBase(int line, string baseImage, QuorumSettings settings, Findings findings)
     {
-        Remedy remedy = "write ARG BASE_IMAGE and FROM ${BASE_IMAGE}";
+        Remedy remedy = "use the two lines \"ARG BASE_IMAGE\" and \"FROM ${BASE_IMAGE}\" instead";
         var version = VersionTag().Match(baseImage);
         if (version.Success && version.Value != settings.ElasticsearchVersion)
         {
@@ -177,7 +177,7 @@ public sealed partial record ImageSource(
                 BuildContext.DockerfileName,
                 line,
                 $"FROM {baseImage} bypasses the BaseImage setting and its pinned digest",
-                $"{remedy}, and set BaseImage");
+                $"{remedy}, and set BaseImage to the image that you want");
         }
     }
 

@@ -58,7 +58,7 @@ internal sealed partial class PublicRegistry(HttpClient http, string host, Docke
         var parts = Part().Matches(challenge).ToDictionary(match => match.Groups[1].Value, match => match.Groups[2].Value);
         if (!parts.Remove("realm", out var realm) || !Uri.TryCreate(realm, UriKind.Absolute, out var address) || address.Scheme != _scheme)
             throw new StageException(
-                $"The registry's login challenge cannot be used: {challenge}",
+                $"Quorum cannot log in to the registry, because the realm in its login challenge is not an {_scheme} URL: {challenge}",
                 "Write the base image's digest into base.lock.json by hand.");
         using var request = TokenRequest(address, parts, login);
         using var answer = await http.SendAsync(request, cancellation);

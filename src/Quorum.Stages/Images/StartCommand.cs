@@ -29,7 +29,7 @@ internal static class StartCommand
         var missing = MissingSteps(dockerfile);
         if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
 
-        Remedy remedy = $"add {string.Join(" and ", missing)}";
+        Remedy remedy = $"to remove this warning, end the Dockerfile with {string.Join(" and, on the next line, ", missing)}";
         findings.Warn(
             File, null, $"Quorum's entry point is added to the image automatically, because without it {MissingFeatures}", remedy);
         return $"{text.TrimEnd()}\n{string.Join('\n', missing)}\n";
@@ -98,7 +98,8 @@ internal static class StartCommand
 
         var elasticsNames = names.Intersect(["docker-entrypoint.sh", "elasticsearch"]);
         var runsElasticsScript = elasticsNames.Any(name => !layout.Named(name).Any());
-        Remedy remedy = $"write {CopyStep} and {EntryStep}, or end your own script with: exec {Place} {Server}";
+        Remedy remedy = $"replace this line with {CopyStep} and, on the next line, {EntryStep}; "
+            + $"or keep your own script, include that COPY step, and end the script with: exec {Place} {Server}";
         if (isCopied && !runsElasticsScript)
             findings.Warn(File, entry.Line, $"unless this ENTRYPOINT runs {Script}, {MissingFeatures}", remedy);
         else

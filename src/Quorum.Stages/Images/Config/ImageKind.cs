@@ -17,5 +17,5 @@ internal sealed record ImageKind(string Name, string Keystore)
 
     /// <summary>Returns advice on how to move a secret to SSM.</summary>
     public Remedy StoreSecret(string setting = "SETTING") =>
-        $"store the secret in SSM as {Keystore}/{setting}: {Advice.Docs("keystore")}; then delete it here";
+        $"store the secret in SSM as {Keystore}/{setting}, then remove it from images/{Name}; see {Advice.Docs("keystore")}";
 }

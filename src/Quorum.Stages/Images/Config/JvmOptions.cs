@@ -64,7 +64,7 @@ internal sealed partial class JvmOptions(Findings findings)
                 heap.File,
                 heap.Line,
                 $"{heap.Option} does not fit the {nodes.MemoryMiB} MiB that Elasticsearch has on {nodes.SmallestType}",
-                $"use at most {nodes.MemoryMiB / 2}m, or delete -Xms and -Xmx: Elasticsearch then sizes the heap");
+                $"use at most {nodes.MemoryMiB / 2}m (half of that memory), or delete -Xms and -Xmx: Elasticsearch then sizes the heap");
             return;
         }
 
@@ -121,7 +121,7 @@ internal sealed partial class JvmOptions(Findings findings)
         else if (SecretSettings.IsSecret(start) && option.Contains('='))
         {
             var problem = $"{start} holds a secret, which {SecretSettings.InClear}";
-            findings.Warn(file, line, problem, ImageKind.Elasticsearch.StoreSecret());
+            findings.Warn(file, line, problem, "delete the option, or restrict who can pull the image");
         }
         else if (Removed().IsMatch(option))
         {

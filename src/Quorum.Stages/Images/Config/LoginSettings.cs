@@ -16,7 +16,7 @@ internal static class LoginSettings
     /// </summary>
     private static readonly NeededRealm[] Needed =
     [
-        new("file", "Quorum's rescue login, which is needed while the security index is unavailable", Order: -2),
+        new("file", "Quorum's rescue login, the user that still works while the security index is unavailable", Order: -2),
         new("native", "Quorum's users and every login that Quorum has created", Order: -1),
     ];
 
@@ -40,18 +40,20 @@ internal static class LoginSettings
     {
         var parts = setting.PartsBelow(Realms);
         if (parts is [_, "type" or "enabled" or "order"])
-            return new("uses the realm syntax of Elasticsearch 6", $"write {Realms}.TYPE.NAME.order and so on");
+            return new("uses the realm syntax of Elasticsearch 6", $"write each setting of the realm as {Realms}.TYPE.NAME.SETTING");
 
         var turnsRealmOff = setting.IsOff && parts is [_, _, "enabled"] or [_, _, "authentication", "enabled"];
         var realm = turnsRealmOff ? Array.Find(Needed, each => each.Type == parts[0]) : null;
-        if (realm is not null) return new($"would lock out {realm.Users}", "delete it; other realms work without disabling this realm");
+        if (realm is not null)
+            return new($"is false, which would lock out {realm.Users}", "delete the setting; other realms work alongside this realm");
 
         return setting switch
         {
             { Name: $"{Security}.authc.reserved_realm.enabled", IsOff: true } =>
-                new("would lock out the user elastic, which Quorum needs to create users and restore data", "delete it"),
+                new("is false, which would lock out the user elastic",
+                    "delete the setting; Quorum needs that user to create users and restore data"),
             { Name: $"{Security}.operator_privileges.enabled", IsOn: true } =>
-                new("would lock out Quorum's users from the APIs that are needed to stop a node safely", "delete it"),
+                new("is true, which would lock out Quorum's users from the APIs that are needed to stop a node safely", "delete it"),
             _ => null,
         };
     }
@@ -59,7 +61,8 @@ internal static class LoginSettings
     private static Problem? WarningFor(SettingInForce setting) => setting.PartsBelow(Security) switch
     {
         ["authc", "api_key", "enabled"] when setting.IsOff =>
-            new("locks out every client that uses an API key, including Kibana's rules", "delete it, unless nothing uses API keys"),
+            new("is false, which locks out every client that uses an API key, including Kibana's rules",
+                "delete the setting, unless nothing uses API keys"),
         ["http" or "transport", "filter", "deny", ..] => new(
             "may lock out the addresses of nodes, the bastion or the load balancer",
             "delete it; the security groups already control access to the nodes"),

@@ -19,7 +19,7 @@ internal static partial class PipelineSettings
     private static readonly Remedy Roles =
         "node roles are set by NodeGroups, or by SlotsPerZone and \"dedicatedMasters\": true in InfraOptions";
 
-    private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in --vpc-cidr";
+    private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in the VPC (see --vpc-cidr)";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
 
     private static readonly Remedy Tls =
@@ -40,7 +40,7 @@ internal static partial class PipelineSettings
         ("path.data", _) => Ignored("the data is on the slot's volume"),
         ("node.attr.zone" or "cluster.routing.allocation.awareness.force.zone.values", _)
             or ("cluster.routing.allocation.awareness.attributes", not ["zone"]) =>
-            Ignored("Quorum sets up zone awareness, so shard copies are spread over the zones of --deploy-region"),
+            Ignored("Quorum sets up zone awareness, so shard copies are spread over the cluster's availability zones"),
 
         ("cluster.initial_master_nodes", _) =>
             Refused(
@@ -83,7 +83,7 @@ internal static partial class PipelineSettings
         {
             "enabled" or "key" or "certificate" or "certificate_authorities" => Ignored(remedy),
             "keystore" or "truststore" => Refused("conflicts with the node's own certificate", remedy),
-            _ => Kept("changes the TLS configuration that Quorum sets up", remedy),
+            _ => Kept("changes the TLS configuration that Quorum sets up", "TLS works without this setting"),
         };
     }
 

@@ -51,7 +51,7 @@ internal sealed class PlainYaml : IParser
         {
             var line = (error as YamlException)?.Start.Line ?? parser.Current?.Start.Line ?? 1;
             var problem = $"not valid YAML ({error.Message.TrimEnd('.')})";
-            findings.Refuse(file.Path, (int)line, problem, "write each setting once, as name: value");
+            findings.Refuse(file.Path, (int)line, problem, "rewrite this part as plain \"name: value\" lines, one for each setting");
             return null;
         }
     }

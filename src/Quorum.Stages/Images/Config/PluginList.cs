@@ -72,7 +72,7 @@ internal static partial class PluginList
         // The query of a URL is cut off, because it may hold a token.
         var removed = plugins.Except(listed).Select(plugin => plugin.Split('?')[0]).ToList();
 
-        Remedy remedy = $"list all plugins in {FileName}, and delete this file";
+        Remedy remedy = $"list all plugins in {FileName}, and delete {path}";
         if (removed.Count > 0)
         {
             var problem = $"at startup, a node removes the plugins that this file does not list: {Words.List(removed)}";
@@ -95,8 +95,9 @@ internal static partial class PluginList
         if (plugin.Length == 0 || plugin.Contains(':') || Official.Contains(plugin)) return;
 
         var nearest = TypedText.Nearest(plugin, Official);
-        Remedy remedy = nearest is null ? $"specify a third-party plugin by its URL or zip file" : $"did you mean {nearest}?";
-        findings.Warn(FileName, line, $"Elastic has no plugin {plugin}, so the image would not build", remedy);
+        Remedy remedy = nearest is null ? $"for a third-party plugin, write its URL or zip file" : $"did you mean {nearest}?";
+        var problem = $"{plugin} is not in Quorum's list of Elastic's plugins. Unless Elastic added it recently, the image would not build";
+        findings.Warn(FileName, line, problem, remedy);
     }
 
     private static void CheckVersion(int line, string plugin, string version, Findings findings)
@@ -109,7 +110,7 @@ internal static partial class PluginList
             FileName,
             line,
             $"the plugin seems to be for {versions[0]}, but ElasticsearchVersion is {version}",
-            $"replace the version with {VersionVariable}; most plugins install only on the version that they were built for");
+            $"replace {versions[0]} with {VersionVariable}; most plugins install only on the version that they were built for");
     }
 
     /// <returns>Null when the line names a plugin or is blank.</returns>
@@ -119,7 +120,9 @@ internal static partial class PluginList
             return new("the URL contains credentials, which would stay in the image's history", "use a URL without credentials");
 
         if (plugin.Contains("${", StringComparison.Ordinal))
-            return new($"{VersionVariable} is the only variable that is expanded", "replace the other variables with their values");
+            return new(
+                $"this line has an unsupported variable. {VersionVariable} is the only variable that is expanded",
+                "replace the unsupported variable with its value");
 
         if (plugin.Length > 0 && !Plugin().IsMatch(plugin))
             return new($"\"{plugin}\" is not a plugin", "write one name (analysis-icu), URL or zip file on each line");

@@ -31,8 +31,11 @@ internal static partial class ProfilesSettings
         var file = Path.Combine(settings.ImageFolder, path);
         if (!IsProfileFile(path) || !File.Exists(file))
         {
-            Remedy remedy = $"put a file such as elasticsearch.staging.yml beside the Dockerfile: {Advice.Docs("settings-per-profile")}";
-            findings.Refuse(path, null, $"{Parameter} must name a file elasticsearch.NAME.yml in this folder", remedy);
+            Remedy remedy = $"put the file beside the Dockerfile, or correct {Parameter}; see {Advice.Docs("settings-per-profile")}";
+            var problem = IsProfileFile(path)
+                ? $"{Parameter} is set to this file, which does not exist"
+                : $"{Parameter} must name a file of the form elasticsearch.NAME.yml, without a folder";
+            findings.Refuse(path, null, problem, remedy);
             return context;
         }
 
@@ -44,7 +47,7 @@ internal static partial class ProfilesSettings
 
     public static void WarnInConfig(string path, Findings findings) => findings.Warn(
         path, null, "Elasticsearch does not read this file, but any change to it restarts the nodes of all profiles",
-        $"move the file next to the Dockerfile, and set {Parameter} in the profile to its name: {Advice.Docs("settings-per-profile")}");
+        $"move the file next to the Dockerfile, and set {Parameter} in the profile to its name; see {Advice.Docs("settings-per-profile")}");
 
     /// <summary>Warns about a profile-specific settings file, unless at least one profile uses it.</summary>
     public static void WarnIfUnused(string imageFolder, string path, Findings findings)
@@ -53,7 +56,7 @@ internal static partial class ProfilesSettings
         var files = profiles.Exists ? profiles.EnumerateFiles("parameters*.json") : [];
         if (files.Any(file => File.ReadAllText(file.FullName).Contains($"\"{path}\""))) return;
 
-        Remedy naming = $"set {Parameter} in a profile to the name of this file: {Advice.Docs("settings-per-profile")}";
+        Remedy naming = $"set {Parameter} in a profile to the name of this file; see {Advice.Docs("settings-per-profile")}";
         findings.Warn(path, null, "no profile uses this file, so it is not in the image", naming);
     }
 

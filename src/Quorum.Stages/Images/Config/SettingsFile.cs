@@ -64,7 +64,7 @@ internal sealed partial class SettingsFile
         }
         catch (YamlException)
         {
-            findings.Refuse(file.Path, reader.Line, "this is not the name of a setting", YamlSyntax.Form);
+            findings.Refuse(file.Path, reader.Line, "expected the name of a setting on this line", YamlSyntax.Form);
         }
 
         if (reader._settings.Count > MaxSettings)
@@ -208,7 +208,7 @@ internal sealed partial class SettingsFile
 
         if (_parser.TryConsume<Scalar>(out var scalar)) return scalar;
 
-        Skip($"the list of {name} can hold only plain values, not maps or other lists", "put the item in quotes");
+        Skip($"the list {name} can hold only plain values, but an item is a map or a list", "if that item is text, put it in quotes");
         return null;
     }
 

@@ -64,7 +64,7 @@ internal sealed partial class SettingsReview(
         return new(
             Treatment.Refused,
             "is a folder that Elasticsearch cannot write to in the image",
-            "delete it; the log goes to CloudWatch");
+            "delete the setting; the log goes to CloudWatch");
     }
 
     private Objection? AgainstVolume(Setting setting) =>
@@ -89,8 +89,8 @@ internal sealed partial class SettingsReview(
         var pasted = Pasted().Match(value);
         if (!pasted.Success) return;
 
-        var problem = $"the value of {setting.Name} has a pasted {pasted}, and this character is read as part of the value";
-        findings.Warn(file, setting.Line, problem, "type the value again");
+        var problem = $"the value of {setting.Name} has a pasted character ({pasted}), which is read as part of the value";
+        findings.Warn(file, setting.Line, problem, "type the value again, with plain quotes and spaces");
     }
 
     private void CheckValue(Setting setting, string value)

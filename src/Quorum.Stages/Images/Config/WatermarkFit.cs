@@ -30,7 +30,7 @@ internal static class WatermarkFit
         var problem = $"is reached on a volume of {volumeGiB} GiB {when}, and then {harm}";
 
         Remedy remedy = watermark.FreeBytes is null
-            ? "use a percentage such as 85%; a percentage means the used space, not the free space"
+            ? "use a higher percentage, such as 85%; a percentage means the used space, not the free space"
             : "use a smaller size, or percentages such as 85%; a size means the space that must stay free";
         return new(usable <= RefusedUpTo ? Treatment.Refused : Treatment.Kept, problem, remedy);
     }

@@ -24,10 +24,10 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         if (secureCookies is { IsOn: true })
             RefuseWithoutHttps(secureCookies, "disables the login form over plain HTTP, which Quorum uses to reach Kibana", "delete it");
         else if (Find(SameSite) is { Value: "None" } sameSite)
-            Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}", "delete it");
+            Refuse(sameSite, $"is None, which browsers accept only with {SecureCookies}: true", "delete the sameSiteCookies setting");
 
         if (Find(Enabled) is { IsOff: true } enabled)
-            Refuse(enabled, "removes the login page, which users and the health check need", "delete it");
+            Refuse(enabled, "is false, which removes the login page that users and the health check need", "delete it");
 
         var url = Find(PublicUrl);
         if (Uri.TryCreate(url?.Value, UriKind.Absolute, out var address) && address.AbsolutePath != "/")
@@ -74,7 +74,8 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
             return;
         }
 
-        Remedy declareHttps = $"if users connect through your own HTTPS load balancer, add this comment to {file.Path}: {HttpsMark}";
+        Remedy declareHttps = $"if users log in through your own HTTPS load balancer, "
+            + $"allow the setting by adding this comment to {file.Path}: {HttpsMark}";
         Refuse(setting, what, $"{remedy}; or {declareHttps}");
     }
 

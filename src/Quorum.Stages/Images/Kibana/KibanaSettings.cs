@@ -92,7 +92,8 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
                 .Where(name => !name.Contains('.'));
             foreach (var name in needed.Except(variables.Select(variable => variable.Name)))
             {
-                Remedy remedy = $"write the value itself, or {ImageKind.Kibana.StoreSecret(setting.Name)}";
+                Remedy remedy = $"replace the variable with its value; or, if the value is secret, "
+                    + $"{ImageKind.Kibana.StoreSecret(setting.Name)}";
                 findings.Refuse(file, setting.Line, $"Kibana's task has no variable ${{{name}}}, but this setting refers to it", remedy);
             }
         }
@@ -109,7 +110,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
         var problem = $"{setting.Name} was removed in Kibana {removal.Major}, and prevents that version from starting";
         if (major >= removal.Major) findings.Refuse(setting.File, setting.Line, problem, removal.Instead);
-        else findings.Warn(setting.File, setting.Line, problem, $"before that upgrade, {removal.Instead}");
+        else findings.Warn(setting.File, setting.Line, problem, $"before you upgrade to {removal.Major}, {removal.Instead}");
     }
 
     private void CheckTimeout(SettingInForce setting)
@@ -119,7 +120,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         if (milliseconds <= infra.KibanaTimeout * 1000L) return;
 
         var problem = $"the load balancer closes a request after {infra.KibanaTimeout} s, before elasticsearch.requestTimeout expires";
-        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout in InfraOptions: {Advice.Docs("slow-dashboards")}");
+        findings.Warn(setting.File, setting.Line, problem, $"raise kibanaTimeout in InfraOptions; see {Advice.Docs("slow-dashboards")}");
     }
 
     [GeneratedRegex("^[^#]*--max[-_]old[-_]space[-_]size[= ](?<MiB>[0-9]{1,9})")]

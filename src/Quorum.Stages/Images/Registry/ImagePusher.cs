@@ -54,11 +54,14 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
         (
             "registry cannot write",
             $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),
-        ("no space left on device", "The disk is full: check its usage with docker system df, then free space with docker system prune."),
+        (
+            "no space left on device",
+            "The Docker engine's disk is full: check its usage with docker system df, then free space. "
+                + "If you use docker system prune, it also deletes every stopped container on the machine."),
         ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Again}"),
         (
             "denied|403 Forbidden",
-            "Give the credentials ecr:InitiateLayerUpload, UploadLayerPart, CompleteLayerUpload, PutImage and "
+            "Grant your IAM role or user the permissions ecr:InitiateLayerUpload, UploadLayerPart, CompleteLayerUpload, PutImage and "
                 + "BatchCheckLayerAvailability on the repository."),
         (
             "http response to https client|certificate",
@@ -102,7 +105,7 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             var said = (error as DockerApiException)?.ResponseBody ?? error.Message;
             throw new StageException(
                 $"The push of {repository}:{tag} failed{(attempts > 1 ? $" {attempts} times, the last time with" : "")}: {said.Trim()}",
-                EngineMessages.WayOut(said, Known, $"To send only the missing layers, run {Advice.Again}"),
+                EngineMessages.WayOut(said, Known, $"To retry the push, which sends only the missing layers, run {Advice.Again}"),
                 error);
         }
     }

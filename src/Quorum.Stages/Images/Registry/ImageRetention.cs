@@ -34,7 +34,9 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
                 $"Repository {repository} already keeps {kept} deployed images, which is the limit. "
                     + "With more, its lifecycle policy could delete an image "
                     + "that is in use.",
-                $"Remove the tags of images that no slot uses: aws ecr batch-delete-image --repository-name {repository} --image-ids "
+                $"Remove the {LifecyclePolicy.KeepPrefix} tag from old images, so that ECR can delete them. "
+                    + $"Leave the tag on every image that any cluster runs or may roll back to. "
+                    + $"To remove a tag, run aws ecr batch-delete-image --repository-name {repository} --image-ids "
                     + $"imageTag={LifecyclePolicy.KeepPrefix}…");
         var wanted = new BatchGetImageRequest
         {
