@@ -33,8 +33,8 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         string text when text.Contains("vCPU limit", StringComparison.OrdinalIgnoreCase) =>
             $"ask for more vCPUs in the AWS console: Service Quotas, EC2, quota {StandardInstances}",
         string text when text.Contains("Free Tier", StringComparison.OrdinalIgnoreCase) =>
-            "upgrade the account to the paid plan in the AWS console: "
-                + "the Free plan starts only a few small instance types",
+            "upgrade the account to the paid plan in the AWS console "
+                + "(the Free plan allows only a few small instance types)",
         _ => null,
     };
 
@@ -48,7 +48,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         {
             var last = await new ScalingActivities(autoScaling).LastAsync(group, cancellation);
             var why = last is null
-                ? "the Auto Scaling group shows no activity"
+                ? "the Auto Scaling group has no record of an attempt to launch an instance"
                 : $"the last scaling activity reports {last}";
             return new MissingInstance(name, last, why);
         });

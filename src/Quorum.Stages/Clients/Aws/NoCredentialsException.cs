@@ -41,7 +41,7 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
 
         return details.Length > 0
             ? $"{Words} that can be used. The AWS SDK says: {details}"
-            : $"{Words}: none were found in the environment, a profile, a web identity or the instance metadata";
+            : $"{Words}. The AWS SDK checked the environment, the AWS profile, web identity and the instance metadata";
     }
 
     private static IEnumerable<string> ReasonsOf(Exception cause)

@@ -34,7 +34,8 @@ internal static class QueryCall
 
         // The response may not come from AWS. A proxy, for example, returns its own error page.
         return Find(answer, result)
-            ?? throw new AmazonClientException($"received HTTP {(int)response.StatusCode}, but the response is not from {service}");
+            ?? throw new AmazonClientException(
+                $"the response (HTTP {(int)response.StatusCode}) is not from {service}; a proxy may have intercepted the request");
     }
 
     public static XElement? Find(XElement? parent, string name) =>

@@ -136,7 +136,7 @@ internal sealed class MemberFinder(ElasticsearchTransport transport, IClock cloc
         }
         catch (JsonException)
         {
-            return new(node) { Trouble = $"the response from {address.Authority} is not a valid Elasticsearch response" };
+            return new(node) { Trouble = $"the server at {address.Authority} does not appear to be Elasticsearch" };
         }
         catch (OperationCanceledException)
         {

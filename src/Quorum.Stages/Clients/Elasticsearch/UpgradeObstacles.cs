@@ -32,7 +32,8 @@ public sealed record UpgradeObstacles(
                 .. (assistant ?? []).Where(each => !IsJudged(each.Where, each.Message))
                     .Select(each => new UpgradeObstacle($"{each.Where}: {each.Message}", each.Url)),
                 .. (features ?? []).Select(feature => new UpgradeObstacle(
-                    $"the system indices of {feature} are too old", "migrate the system indices: POST /_migration/system_features")),
+                    $"The system indices of the feature {feature} are too old",
+                    "migrate the system indices: POST /_migration/system_features")),
             ],
             assistant is null || features is null ? "this cluster has no Upgrade Assistant API, so its checks were skipped" : null);
 
@@ -49,24 +50,24 @@ public sealed record UpgradeObstacles(
         const string reindex = "reindex or delete each index", assistant = "you can also use Kibana's Upgrade Assistant";
         const string block = "make the index read-only: PUT /<index>/_block/write (on 8.18 or later)";
         var (name, made) = (index.Name, MajorOf(index));
-        var what = $"index {name} was created by Elasticsearch {made}.x, and {major}.x nodes cannot start with {made}.x indices";
-        if (major < ReadsOlderIndices || made < major - 2) return new(what, $"{reindex}; {assistant}");
+        var what = $"The index {name} was created by Elasticsearch {made}.x. Nodes of {major}.x would not start while this index";
+        if (major < ReadsOlderIndices || made < major - 2) return new($"{what} exists", $"{reindex}; {assistant}");
 
         var isArchive = Major(index.All[Created]) < major - 2;
         var isImmutable = index.IsMounted || isArchive;
         if (!isImmutable && index.IsOn("index.frozen"))
-            return new($"{what} that are frozen", $"POST /{name}/_unfreeze, then {block}");
+            return new($"{what} is frozen", $"POST /{name}/_unfreeze, then {block}");
         if (!isImmutable && index.IsOn("index.xpack.ccr.following_index"))
         {
             return new(
-                $"{what} that follow another cluster",
+                $"{what} is a follower in cross-cluster replication",
                 $"reindex the leader index and follow the new index, or stop the replication permanently: POST /{name}/_ccr/pause_follow, "
                     + $"POST /{name}/_close, POST /{name}/_ccr/unfollow, POST /{name}/_open, then {block}");
         }
         var isBlocked = index.IsOn("index.blocks.write") || index.IsOn("index.blocks.read_only");
         return index.IsClosed || (isBlocked && (isImmutable || index.IsOn("index.verified_read_only")))
             ? null
-            : new($"{what} that can be written to", $"{reindex}, or {block}; {assistant}");
+            : new($"{what} is writable", $"{reindex}, or {block}; {assistant}");
     }
 
     // Of an index restored from an archive, the version it is compatible with counts.

@@ -19,6 +19,9 @@ internal sealed class CaBundle : DelegatingHandler
     /// </summary>
     public const string UntrustedPhrase = "has a certificate that this machine does not trust";
 
+    private const string WrongHost = "the server's certificate is for another host";
+    private const string Expired = "the server's certificate or its CA has expired or is not valid yet";
+
     private readonly string? _file;
 
     public CaBundle(SocketsHttpHandler sockets, string? file) : base(sockets)
@@ -36,14 +39,18 @@ internal sealed class CaBundle : DelegatingHandler
     /// </summary>
     public static CaBundle Handler(SocketsHttpHandler? sockets = null) => new(sockets ?? new(), ConfiguredFile);
 
-    /// <returns>An exception with advice if the error is about an untrusted certificate, and otherwise null.</returns>
+    /// <returns>An exception with advice if the error is about a rejected certificate, and otherwise null.</returns>
     public static StageException? Explain(Exception error)
     {
+        if (error.Message.Contains(WrongHost, StringComparison.Ordinal))
+            return new(error.Message, $"check this machine's proxy and DNS settings, then run {Advice.Again}", error);
+        if (error.Message.Contains(Expired, StringComparison.Ordinal))
+            return new(error.Message, $"correct this machine's clock or have the certificate renewed, then run {Advice.Again}", error);
         if (!error.Message.Contains(UntrustedPhrase, StringComparison.Ordinal)) return null;
 
         return new(
             error.Message,
-            $"if your company's proxy or registry signs with its own CA, set {Variable} to a PEM file with its root certificate\n"
+            $"if your company's proxy or registry uses its own CA, set {Variable} to a PEM file that includes the CA's root certificate\n"
                 + $"then: {Advice.Again}",
             error);
     }
@@ -67,7 +74,7 @@ internal sealed class CaBundle : DelegatingHandler
         if (errors == SslPolicyErrors.None) return true;
         if (certificate is not X509Certificate2 shown || chain is null) return false;
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
-            throw new AuthenticationException($"the server's certificate is for another host ({shown.Subject}).");
+            throw new AuthenticationException($"{WrongHost} ({shown.Subject}).");
 
         if (_file is not null)
         {
@@ -77,8 +84,7 @@ internal sealed class CaBundle : DelegatingHandler
         }
 
         if (chain.ChainStatus.Any(each => each.Status == X509ChainStatusFlags.NotTimeValid))
-            throw new AuthenticationException(
-                "the server's certificate or its CA has expired or is not valid yet, according to this machine's clock.");
+            throw new AuthenticationException($"{Expired}, according to this machine's clock.");
 
         var bundle = _file is null ? $"{Variable} is not set" : $"{Variable} ({_file}) does not contain that issuer's root certificate";
         throw Untrusted($"The certificate is signed by {shown.Issuer}, and {bundle}.");

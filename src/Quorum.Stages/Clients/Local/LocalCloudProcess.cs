@@ -121,17 +121,23 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
                 $"check {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
         var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
+
+        // Remove the embedded AWS's advice about --port and --folder, because the build does not have these options.
+        words = words
+            .Replace("; stop that program, or choose another port with --port", "", StringComparison.Ordinal)
+            .Replace("; choose another with --folder", "", StringComparison.Ordinal);
         var exitMessage = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
         if (process.ExitCode == TakenCode) throw new PortTakenException(exitMessage);
 
-        throw new StageException(exitMessage, RemedyFor(process.ExitCode));
+        throw new StageException(exitMessage, RemedyFor(process.ExitCode, words));
     }
 
     // Returns the advice for an embedded AWS that exited during startup.
-    private Remedy RemedyFor(int exitCode)
+    private Remedy RemedyFor(int exitCode, string reason)
     {
-        if (exitCode == DamagedCode) return $"run again to reset the damaged part of the state and keep everything else: {Advice.Again}";
-        if (exitCode != FolderCode) return "fix the cause above and run again";
+        if (exitCode == DamagedCode) return $"run again to start without the damaged part of the state: {Advice.Again}";
+        if (exitCode != FolderCode || reason.Contains("is used by another", StringComparison.Ordinal))
+            return "fix the cause above and run again";
 
         return $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again";
     }

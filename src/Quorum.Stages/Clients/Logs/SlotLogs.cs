@@ -89,8 +89,8 @@ public sealed class SlotLogs(IAmazonCloudWatchLogs logs, string group, IClock cl
                 refused);
         }
         throw new StageException(
-            $"Quorum could not reach the newest lines of the log group {group}, because the last {Words.Span(window)} of logs "
-                + $"filled over {MostSearchedPages} pages, and CloudWatch returns the oldest lines first.",
+            $"Quorum could not read the newest lines of the log group {group}. CloudWatch returns the oldest lines first, "
+                + $"and the last {Words.Span(window)} of logs exceed Quorum's limit of {MostSearchedPages} result pages.",
             slot is null ? $"choose a slot: {Advice.Logs.With("--logs-of", "SLOT")}" : "read the logs in the CloudWatch console");
     }
 }

@@ -89,7 +89,7 @@ internal sealed record Prices(Func<Product, decimal?> Of, string Region, string 
 
     private static Prices FromTable(string region, string reason)
     {
-        var regionNote = region == Table.Region ? "" : $", not for {region}";
+        var regionNote = region == Table.Region ? "" : $", because the prices for {region} could not be read";
         return Table with { Source = $"{Table.Source}{regionNote} ({reason})" };
     }
 }

@@ -27,7 +27,8 @@ public sealed class RegistryLogin(IAmazonECR ecr, IClock clock)
         var expires = new DateTimeOffset(data.ExpiresAt!.Value.ToUniversalTime());
         if (expires <= clock.Now)
             throw new StageException(
-                $"This machine's clock is wrong: it shows {clock.Now:u}, but a token that ECR has just issued expires at {expires:u}.",
+                $"This machine's clock is wrong: it is ahead, and shows {clock.Now:u}. "
+                    + $"A new ECR login token, valid until {expires:u}, therefore appears to have expired.",
                 "set the clock: timedatectl set-ntp true");
         var parts = Encoding.UTF8.GetString(Convert.FromBase64String(data.AuthorizationToken)).Split(':', 2);
         return _current = new(parts[0], parts[1], expires);

@@ -61,7 +61,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
 
         IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
             ? Distances(checkout, nodes.Id, main.Name)
-            : [available is null ? "no branch has that commit" : $"the same files are now in commit {Checkout.Short(available)}"];
+            : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.Short(available)}"];
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = repairCheckout, Rollback = rollback };
     }
 
@@ -75,7 +75,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (checkout.TimeOf(commit) is null)
         {
             var fetch = checkout.IsShallow() ? "git fetch --unshallow" : "git fetch";
-            yield return $"this clone lacks that commit; to see how far {branch} is ahead, run: {fetch}";
+            yield return $"your git clone lacks that commit; to see how far {branch} is ahead, run: {fetch}";
             yield break;
         }
 

@@ -27,7 +27,7 @@ internal sealed class SafeRetries : PipelineHandler
         {
             // The new exception has no status code and no inner exception, because either could make the SDK retry the call.
             var operation = call.RequestName[..^"Request".Length];
-            throw new AmazonServiceException($"{operation} may or may not have been carried out: {e.Message}")
+            throw new AmazonServiceException($"{operation} may or may not have been carried out. {e.Message}")
             {
                 ErrorCode = "OutcomeUnknown",
             };

@@ -14,7 +14,7 @@ public sealed partial class ElasticsearchClient
         if (queue.NumberOfPendingTasks == 0) return [];
 
         var waited = TimeSpan.FromMilliseconds(queue.TaskMaxWaitingInQueueMillis);
-        return [new PendingTask($"the oldest of {queue.NumberOfPendingTasks} in the queue", waited)];
+        return [new PendingTask($"that has waited longest (of {queue.NumberOfPendingTasks} pending)", waited)];
     }
 
     private sealed record WireQueue(int NumberOfPendingTasks, long TaskMaxWaitingInQueueMillis);

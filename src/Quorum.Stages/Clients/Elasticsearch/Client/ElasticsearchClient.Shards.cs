@@ -143,7 +143,9 @@ public sealed partial class ElasticsearchClient
         // Elasticsearch's error reason is omitted because it may quote the document.
         var status = (HttpStatusCode)(int)refused["status"]!;
         var type = $"{refused["error"]?["type"]}";
-        throw new ElasticsearchException(call.Name, Nodes[0], status, type, "Elasticsearch refused a document that Quorum was copying");
+        throw new ElasticsearchException(
+            call.Name, Nodes[0], status, type,
+            "Quorum could not copy a document into this index. Elasticsearch's reason is hidden, because it may quote the document");
     }
 
     private static byte[] BulkCopyBody(IEnumerable<FoundDocument> documents)
