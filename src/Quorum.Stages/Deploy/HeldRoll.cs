@@ -82,7 +82,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
         {
-            return [$"The changes in {DeclarationsDeployer.Title} were not applied either: {failure.Message}"];
+            return [$"Quorum then tried to apply the changes in {DeclarationsDeployer.Title}, and got this error: {failure.Message}"];
         }
     }
 }

@@ -71,7 +71,8 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // Do not fail: the nodes may be down only because they need the parameters that were just restored.
-            progress.Report(new("passwords", "not set in Elasticsearch until the next Deploy", Detail: unreachable.Message));
+            const string postponed = "Elasticsearch is unavailable, so the next Deploy will set its users' passwords to the values in SSM";
+            progress.Report(new("passwords", postponed, Detail: unreachable.Message));
         }
     }
 }

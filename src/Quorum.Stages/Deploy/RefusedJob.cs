@@ -38,7 +38,8 @@ internal static class RefusedJob
             if (changes is []) return StageOutcome.Unchanged(Name, "this branch has no login to remove or add");
 
             var summary = string.Join("; ", changes);
-            await run.Context.Deployed.ChangeAsync(now => now.Listing($"only the logins of a refused run: {summary}"), run.Cancellation);
+            var line = $"the deployment was refused, and only its login changes were applied: {summary}";
+            await run.Context.Deployed.ChangeAsync(now => now.Listing(line), run.Cancellation);
             return StageOutcome.Changed(Name, summary);
         }
     }

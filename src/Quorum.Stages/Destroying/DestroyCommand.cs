@@ -102,7 +102,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             await ListRemnantsAsync(run, stack, plan.Kept, "would remain");
         }
 
-        var summary = $"would delete {plan.Deleted.Count} resources of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
+        var deleted = Words.Count(plan.Deleted.Count, "resource");
+        var summary = $"would delete {deleted} of {run.Settings.ClusterName} and keep {plan.KeptNames.Count}";
         var outcome = StageOutcome.Planned(DestroyStage.Name, summary, ("kept", Words.List(plan.KeptNames)));
         return unread is null
             ? outcome
@@ -113,7 +114,7 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     public virtual bool IsConfirmed(DestroyPlan plan, string clusterName, IOutput output)
     {
         var kept = Words.List(plan.KeptNames, none: "only resources outside the Pulumi stack");
-        output.Say($"{plan.Deleted.Count} resources of {clusterName} will be deleted. Kept: {kept}.");
+        output.Say($"{Words.Count(plan.Deleted.Count, "resource")} of {clusterName} will be deleted. Kept: {kept}.");
 
         var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
         return given == clusterName;

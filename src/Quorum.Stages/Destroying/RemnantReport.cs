@@ -38,11 +38,13 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
 
     private string[] HowToDeleteTheRest()
     {
+        var kept = Bucket is null ? "No data is kept" : "No data is kept except the backups";
+
         // Print no AWS CLI commands for the embedded AWS: they would run against a real account, which may have a cluster of this name.
-        if (IsLocal) return ["No data is kept. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
+        if (IsLocal) return [$"{kept}. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
 
         var commands = remnants.SelectMany(remnant => remnant.Deletions).Select(command => $"  {command} --region {settings.Region}");
-        return [$"No data is kept. To delete the remaining resources, run these now in the account {settings.AccountId}:", .. commands];
+        return [$"{kept}. To delete the remaining resources, run these commands now in the account {settings.AccountId}:", .. commands];
     }
 
     private string[] HowToDeleteTheBackups()

@@ -92,7 +92,7 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
         if (!DrillKinds.Names.Contains(kind))
             throw new InputException([TypedText.OneOf(nameof(DrillKind), kind, DrillKinds.Names)]);
 
-        const string right = "expected true: a drill writes to its own test index to prove that no data is lost";
+        const string right = "must be true, because a drill writes to its own test index to prove that no data is lost";
         if (!WriteProbe) throw new InputException([new(nameof(WriteProbe), "false", right)]);
 
         return Enum.Parse<DrillKind>(kind, ignoreCase: true);
@@ -109,8 +109,8 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
 
         var lines = string.Concat(problems.Select(problem => $"{Environment.NewLine}  {problem}"));
         throw new StageException(
-            $"The cluster would not survive the {kind.Name()} drill on {goal.Names(struck)}, "
-                + $"so nothing was done:{lines}",
+            $"The {kind.Name()} drill on {goal.Names(struck)} was not started, "
+                + $"because the cluster might not survive it:{lines}",
             $"repair the cluster first ({Advice.Status} shows what is missing), or choose another slot with --drill-slot");
     }
 

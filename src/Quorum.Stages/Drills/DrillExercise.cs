@@ -65,7 +65,7 @@ internal sealed class DrillExercise(
         return found.Proved
             ? result
             : throw new StageException(
-                $"The cluster is green again, but the verification of the test writes failed: {result}",
+                $"The cluster is green again, but the drill's test writes did not pass verification.\n  {result}",
                 "compare the shard copies of the test indices before you do anything else; these indices were kept");
     }
 
@@ -110,7 +110,7 @@ internal sealed class DrillExercise(
             {
                 if (kind == DrillKind.Disk && await FloodedAsync(cancellation) is > 0 and var blocked)
                     return $"{blocked} indices blocked by the flood stage";
-                if (kind is DrillKind.Pause or DrillKind.Cut && _fewest < nodes) return $"{_fewest} of {nodes} nodes";
+                if (kind is DrillKind.Pause or DrillKind.Cut && _fewest < nodes) return $"the cluster had only {_fewest} of {nodes} nodes";
                 // Each slot's node has a new process, so the old one was really gone.
                 if (!Lasts
                     && await StartedAsync(cancellation) is var now

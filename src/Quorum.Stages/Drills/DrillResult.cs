@@ -6,7 +6,7 @@ namespace Quorum.Drills;
 
 /// <summary>Result of one drill.</summary>
 /// <param name="Slots">The slots struck.</param>
-/// <param name="Noticed">The observed effect, e.g. <c>5 of 6 nodes</c>. A drill without an effect proves nothing and fails.</param>
+/// <param name="Noticed">The observed effect, e.g. <c>es-b1 restarted</c>. A drill without an effect proves nothing and fails.</param>
 /// <param name="SecondsToGreen">Time until all nodes were back and the cluster green, measured from the end of the damage.</param>
 /// <param name="FewestNodes">Fewest nodes in the cluster as any other node saw it.</param>
 public sealed record DrillResult(
@@ -15,6 +15,6 @@ public sealed record DrillResult(
     public string ToJson() => JsonSerializer.Serialize(this, DrillJson.Default.DrillResult);
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
-        $"{Kind} drill on {string.Join(", ", Slots)}: {Noticed}{(HeldSeconds > 0 ? $", for {HeldSeconds:0} s" : "")}; all nodes back "
-            + $"and cluster green after {SecondsToGreen:0.0} s; {Proof}");
+        $"{Kind} drill on {string.Join(", ", Slots)}: {Noticed}{(HeldSeconds > 0 ? $"; the fault lasted {HeldSeconds:0} s" : "")}; "
+            + $"all nodes were back and the cluster was green after {SecondsToGreen:0.0} s; {Proof}");
 }

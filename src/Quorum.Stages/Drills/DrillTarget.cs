@@ -35,7 +35,7 @@ public static class DrillTarget
             problems.Add(shard.Copies.Length == 1 && !shard.Placed.IsEmpty
                 ? $"shard {shard} has no replica: its only copy is on {goal.Names(shard.Placed)}"
                 : shard.Placed.IsEmpty ? $"shard {shard} has no started copy even before the drill"
-                : $"shard {shard} has no started in-sync copy outside {goal.Names(lost)}: it is on {goal.Names(shard.Placed)}");
+                : $"shard {shard} would have no started in-sync copy left (its copies are on {goal.Names(shard.Placed)})");
         }
         var voters = cluster.Voters.Count + cluster.ForeignVoters + cluster.AbsentVoters;
         var (struck, left) = (cluster.Voters & lost, (cluster.Voters - lost).Count + cluster.ForeignVoters);

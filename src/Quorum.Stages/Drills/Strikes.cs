@@ -68,7 +68,8 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
         {
             throw new StageException(
                 $"The instances of {string.Join(", ", slots)} could not be terminated: {refused.Message}",
-                "use a role that allows ec2:TerminateInstances on the slots' instances; the deploy role lacks this permission",
+                "if access was denied, use a role that allows ec2:TerminateInstances on the slots' instances; "
+                    + "the deploy role lacks this permission",
                 refused);
         }
     }
@@ -82,7 +83,7 @@ internal sealed class Strikes(IAmazonEC2 ec2, QuorumSettings settings)
             if (answer.IsSuccessStatusCode) continue;
             var body = await answer.Content.ReadFromJsonAsync<JsonObject>(cancellation);
             throw new StageException(
-                $"The drill could not {fault} {slot}: {body?["message"] ?? answer.ReasonPhrase}",
+                $"The embedded AWS could not run the drill's action \"{fault}\" on slot {slot}: {body?["message"] ?? answer.ReasonPhrase}",
                 "fix the cause above, or choose another kind of drill");
         }
     }

@@ -46,7 +46,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return isMainsWorkflow
                 ? null
                 : PossiblyOlder(
-                    $"without git history Quorum cannot verify that this folder contains {named}",
+                    $"this folder has no git history to show that it is up to date with {named}",
                     $"in a clone of the repository, {then}");
         }
 
@@ -70,7 +70,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         if (fork is null && checkout.IsShallow())
         {
             var unshallow = $"get the history (git fetch --unshallow; in a workflow, fetch-depth: 0), then {then}";
-            return new($"this shallow clone does not reach {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
+            return new($"this clone is shallow and lacks {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
         }
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
@@ -100,7 +100,9 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             ? "to keep the deployed changes, have those edits committed and pushed"
             : $"have those edits committed and pushed, get them (git pull), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
-        return new($"commit {deployed.Commit} was last deployed with uncommitted edits or command-line options from {whose}", fix)
+        var why = $"the last deployment ran from {whose}, "
+            + $"with uncommitted edits or command-line options on top of commit {deployed.Commit}";
+        return new(why, fix)
         {
             Since = [.. checkout.Changes(deployed.Newest.Id), deployed.Newest.Id],
             WasAskedBefore = !isMainsWorkflow,

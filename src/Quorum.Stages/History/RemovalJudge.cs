@@ -11,7 +11,7 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
     /// <summary>The value of <c>--allow</c> that confirms only the removals from the stack.</summary>
     private const string OnlyTheStack = "stack-removals";
 
-    private Remedy Confirming => $"if you mean it: {command.With("--confirm", settings.ClusterName)}";
+    private Remedy Confirming => $"to make the listed changes anyway: {command.With("--confirm", settings.ClusterName)}";
 
     public static List<Removal> AllOf(IEnumerable<ForeignChanges> parts) =>
         [.. parts.SelectMany(part => part.Removals).DistinctBy(removal => removal.Key)];
@@ -29,10 +29,10 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         {
             lines.Add("possibly remove more: the cluster cannot be read now, so the definitions in cluster/ will be checked later");
             if (unconfirmed is [{ IsOfStack: true }])
-                consenting = $"to confirm only the changes to the stack: {settings.Consent.Allowing([OnlyTheStack], command)}";
+                consenting = $"to accept only the listed infrastructure changes: {settings.Consent.Allowing([OnlyTheStack], command)}";
         }
 
-        return new(Message("Nothing was removed", gap, lines), RemedyOf(gap, consenting));
+        return new(Message("This checkout was not deployed", gap, lines), RemedyOf(gap, consenting));
     }
 
     /// <summary>Checks <c>cluster/</c> for unconfirmed removals just before it is applied.</summary>
@@ -41,7 +41,9 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
     {
         if (parts.FirstOrDefault(part => part.IsUnread) is { } unread)
             return NotApplied(
-                unread.Gap, ["possibly remove definitions (the cluster cannot be read now)"], $"when the cluster responds: {command}");
+                unread.Gap,
+                ["possibly remove definitions (the cluster cannot be read now)"],
+                $"to retry with this checkout once the cluster responds: {command}");
 
         var unlisted = parts.FirstOrDefault(part => part.Removals.Exists(removal => !listed.Contains(removal.Key)));
         return unlisted is null ? null : NotApplied(unlisted.Gap, Removal.Lines(AllOf(parts)), Confirming);
@@ -62,5 +64,5 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         $"{what}, because {gap.What}. A deployment from this checkout would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
 
     private static Remedy RemedyOf(Gap gap, Remedy consenting) =>
-        gap.Remedy.Then(consenting).Then($"to only start stopped slots: {Advice.StartSlots}");
+        gap.Remedy.Then(consenting).Then($"to start stopped slots without deploying: {Advice.StartSlots}");
 }

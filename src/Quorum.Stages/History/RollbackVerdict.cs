@@ -76,13 +76,13 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
     {
         if (!Holds || New is []) return null;
 
-        var lines = Returning.Select(change => $"\n  rejected: {change}").Concat(New.Select(change => $"\n  new: {change}"));
+        var lines = Returning.Select(change => $"\n  rolled back: {change}").Concat(New.Select(change => $"\n  new: {change}"));
         return new(
             $"This checkout was not deployed, because {deployed.StandingRollback}. "
-                + $"Deploying the new changes to the nodes would also reapply the rolled-back changes, marked \"rejected\" below:"
+                + $"Deploying the new changes to the nodes would also reapply the rolled-back changes:"
                 + $"{string.Concat(lines)}",
-            $"in the repository, revert or correct a rejected change, then {Advice.Again}\n"
-                + $"to deploy both the new and the rejected changes: {overruling}");
+            $"in the repository, revert or correct the rolled-back change that is faulty, then {Advice.Again}\n"
+                + $"to deploy both the new and the rolled-back changes: {overruling}");
     }
 
     private static bool CanBeRolledBack(Difference change) => change.Item.Kind != ItemKind.Shape;

@@ -52,7 +52,7 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
         _ when entry.Result is not null => null,
         RollEndedException { Report.Outcome: "rolled back" } => HistoryEntry.RolledBack,
         RollEndedException { Report.Outcome: var outcome } => $"{outcome} during the roll",
-        { InnerException: OutOfTimeException } => "stopped before the job timed out or the credentials expired",
+        { InnerException: OutOfTimeException } => "stopped early: the job's timeout or the credentials' expiry was near",
         _ => $"failed in {command.Name}",
     };
 }

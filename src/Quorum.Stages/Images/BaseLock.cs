@@ -26,7 +26,7 @@ public sealed partial record BaseLock(Dictionary<string, LockedBase> Images)
                 .Value;
         return locked?.Digest is null && requirePinned
             ? throw new StageException(
-                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "the image is not listed"}).",
+                $"BaseImage {reference} has no digest in {FileName} ({locked?.Why ?? "the file has no entry for this image"}).",
                 Advice.To(Pin).With("--base-image", reference))
             : locked?.Digest;
     }

@@ -62,7 +62,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         if (refusal.Cause is { } cause && BalancerGuard.HasStopped(cause)) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
-        Remedy inTheProfile = $"in a pull request, edit {profile} instead: add \"allow\": [\"NAME\"] to InfraOptions, or set AllowVersions";
+        Remedy inTheProfile = $"in a pull request, you cannot pass flags, so edit {profile}: "
+            + $"for --allow, add \"allow\": [\"NAME\"] to InfraOptions (NAME is the flag's value); for --allow-versions, set AllowVersions";
         return new(refusal.What, refusal.Remedy.Then(inTheProfile));
     }
 

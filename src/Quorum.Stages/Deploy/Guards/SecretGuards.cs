@@ -37,9 +37,10 @@ internal static class SecretGuards
         if (loss.WithoutSigner is []) return null;
 
         return new(
-            $"The infrastructure was not changed: SSM is missing {Words.List(loss.WithoutSigner)}, which Quorum cannot recreate "
-                + $"without the CA's key ({loss.Lost.Names.CurrentCa}).",
-            $"do not restart any slot; store the CA's key again, or copy ca.crt, node.crt or node.key from the slot's running "
+            $"The infrastructure was not changed: SSM is missing {Words.List(loss.WithoutSigner)}. Quorum cannot reissue "
+                + $"certificates, because the CA's key ({loss.Lost.Names.CurrentCa}) is missing too.",
+            $"do not restart any slot; either store the CA's key in SSM again, "
+                + $"or copy the matching file (ca.crt, node.crt or node.key) from the slot's running "
                 + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
     }
 

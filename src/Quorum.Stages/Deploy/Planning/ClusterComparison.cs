@@ -108,7 +108,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
     private string DiffOf(InfraPlan infra, StackPlan? stack)
     {
         if (context.Settings.Cloud != CloudKind.Aws) return infra.RenderDiff();
-        if (stack is null) return "The resource changes are unknown, because the preview was refused.\n";
+        if (stack is null) return "The resource changes are unknown, because Pulumi's preview did not complete.\n";
         if (stack.Changes.Count == 0) return InfraPlan.NoChange;
 
         var changes = stack.Changes.OrderBy(change => PlanTree.Rank(change.Type));

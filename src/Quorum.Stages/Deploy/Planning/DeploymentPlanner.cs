@@ -50,7 +50,8 @@ internal sealed class DeploymentPlanner(StageContext context)
         {
             var before = new EarlierCluster(Settings, earlier);
             return before.IsOfAnotherCluster
-                ? await UncomparedAsync("the earlier plan is for another cluster, which this deployment does not change", cancellation)
+                ? await UncomparedAsync(
+                    "the plan passed to --since describes a different cluster. Deploy would not change that cluster", cancellation)
                 : await new PlanComparison(Settings, _checkout, before).ReadAsync(cancellation);
         }
 

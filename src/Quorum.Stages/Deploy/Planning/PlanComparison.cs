@@ -110,6 +110,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
         var basis = $"Compared with {plan}, which is assumed to be deployed. AWS was not queried.";
         return _earlier.Release is not null
             ? basis
-            : $"{basis} An older Quorum release created that plan, so a change of Elasticsearch's version and some restarts are not shown.";
+            : $"{basis} An older Quorum release created that plan and saved fewer details in it. "
+                + "This comparison therefore cannot detect a change of Elasticsearch's version, and may miss some restarts.";
     }
 }

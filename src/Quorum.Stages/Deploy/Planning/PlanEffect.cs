@@ -82,7 +82,7 @@ internal sealed record PlanEffect(string Brief, params string[] Lines)
 internal sealed record SlotNote(string Slot, string Note)
 {
     public const string NewImage = "for the new image", NewDefinition = "for a new task definition";
-    public const string NewInstance = "for an instance of the new type", NewRoles = "for new roles";
+    public const string NewInstance = "for the new instance type", NewRoles = "for new roles";
     public const string NewCertificate = "for the new certificate on port 9200";
 
     public static IEnumerable<SlotNote> Each(IEnumerable<string> slots, string note) =>

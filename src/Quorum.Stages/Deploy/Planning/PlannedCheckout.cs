@@ -60,7 +60,7 @@ internal sealed class PlannedCheckout(StageContext context)
         if (byHand.Count == 0 || !hasDeployRole) return null;
 
         var command = Advice.ProvisionInfra.With("--profile", Settings.Profile);
-        return $"The deploy role has no permission to change {Words.List(byHand, shown)}. No workflow can deploy this commit "
-            + $"until an administrator of the account checks it out and runs {command}";
+        return $"This commit changes resources that the workflows' IAM role has no permission to change: {Words.List(byHand, shown)}. "
+            + $"No workflow can deploy this commit until an administrator of the account checks it out and runs {command}";
     }
 }

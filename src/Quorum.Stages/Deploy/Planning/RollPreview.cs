@@ -72,7 +72,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         }
         catch (StageException unknown) when (unknown is not WrongStackException)
         {
-            return new($"not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+            return new($"the steps are not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
         }
     }
 
@@ -149,7 +149,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         if (oldInstances.Length > 0) text += $"{oldInstances}\n";
 
         if (roll?.Refusal is { } unfit)
-            refusal ??= ShapeChange.Refusal("Nothing was changed, because a slot could not keep its shards", [unfit]);
+            refusal ??= ShapeChange.Refusal("Nothing was changed, because the new settings would force shards off a slot", [unfit]);
         refusal ??= UpgradePathRefusal(context, roll);
         refusal ??= await SecondVolumeAsync(context, types.Select(slot => slot.Name), cancellation);
 
@@ -217,7 +217,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         var restarts = roll is { NothingToDo: false } ? $"{roll}" : "";
         var numbered = changes.Select((change, index) => $"{index + 1,3}. {change}\n");
-        return $"{restarts}steps to change the current slots into the declared slots:\n{string.Concat(numbered)}";
+        return $"{restarts}changes to the slots, in order:\n{string.Concat(numbered)}";
     }
 
     /// <summary>Plans the roll of the slots that stay and keep their roles. Returns null when there are none.</summary>
