@@ -98,8 +98,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
 
         if (failures.Count == 0) return;
 
-        string[] lines = [refusal, "Not all earlier changes could be undone.", .. failures];
-        throw new StageException(string.Join(Environment.NewLine, lines), $"correct this, then {Advice.Again}");
+        string[] lines = [refusal, "Quorum then tried to undo the definition changes of this run, but some remain:", .. failures];
+        throw new StageException(string.Join(Environment.NewLine, lines), $"correct the first error above, then {Advice.Again}");
     }
 
     private static Change Reversed(Change change) =>
@@ -118,7 +118,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
 
             // Fail the run, because a login that should have been removed must not keep working unnoticed.
             if (step[0].Id.Kind == Kind.User)
-                throw new StageException(refusal, $"the files were applied; correct this, then {Advice.Again}");
+                throw new StageException(
+                    refusal, $"fix the cause, then {Advice.Again}; the new and changed definitions in cluster/ are already applied");
 
             NotRemoved.AddRange(step);
             _warnings.Add($"{refusal}; the definition stays in the cluster, and the next Deploy tries again");

@@ -153,10 +153,10 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (stored.IsDisabled)
             return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
 
-        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and is managed by its file from now on");
+        if (receipt is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
         if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (Drift.RepairReason(stored, content) is { } drift) return To(Verb.Update, drift);
-        if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster");
+        if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster, and is reset to match its file");
         return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
 
         Change To(Verb verb, string? why = null) =>
@@ -197,7 +197,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         var stored = content.Stored.GetValueOrDefault(id);
 
         if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
-        if (stored is null) return To(Verb.Release, "it no longer exists in the cluster");
+        if (stored is null) return To(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
         if (!receipt.Made)
             return To(Verb.Release, "it was made by hand, and stays in the cluster; no file declares it now, so Quorum stops managing it");
         if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
@@ -258,11 +258,11 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (profiles?.In(needed.Name) is { } profile)
         {
             var name = needed.Name[..^(profile.Length + 1)];
-            return $"write {name}: the profile suffix of a file name is not part of the definition's name";
+            return $"change the reference to {name}, because the profile suffix of a file name is not part of the definition's name";
         }
 
         if (needed.Name.StartsWith('.'))
-            return "delete the reference: no file can declare a name that begins with a dot";
+            return "delete the reference; you cannot add the missing definition to cluster/, because its name begins with a dot";
 
         return $"correct the name, or add cluster/{needed.Kind.Folder}/{needed.Name}.json";
     }

@@ -82,7 +82,7 @@ public sealed class LoginReader(SecretStore store, SecretNames names)
             [var user, var password] when user == $"{account}-a" || user == $"{account}-b" => new(user, password),
             _ => throw new StageException(
                 $"The SSM parameter {names.Login(account)} does not contain a valid login for {account}.",
-                $"delete the parameter, then rerun the command that created {account}"),
+                $"delete the parameter, then rerun the command that created this login (Deploy, if {account} is in cluster/users.yml)"),
         };
 
     /// <returns>Null when the cluster has no security.</returns>

@@ -32,13 +32,16 @@ public sealed record SecurityChoice(bool On, string Why)
                 + $"or delete it with all its data, because an existing cluster cannot switch TLS off: {Advice.Forget}"),
         { HasMaterial: true } => new(true, "TLS and users"),
         { Formed: true, Cloud: CloudKind.Aws } => throw new StageException(
-            $"The cluster has formed with TLS, but its certificates are gone from SSM: {facts.Path}/tls/state is missing.",
-            "restore the SSM parameters, or restore a snapshot into a new cluster; the running nodes would reject new certificates"),
+            $"The cluster has formed with TLS, but its certificates are gone from SSM: {facts.Path}/tls/state is missing. "
+                + "Quorum does not issue new certificates, because the running nodes would reject them.",
+            "restore the SSM parameters, or restore a snapshot into a new cluster"),
         { Formed: true } => new(
             false,
-            $"none: the cluster was formed without TLS and cannot switch it on (to delete the cluster with its data: {Advice.Forget})"),
-        { Wanted: false } => new(false, "none: switched off (ClusterSecurity = off)"),
-        { ImageHasSecurity: false } => new(false, "none: the test image quorum.test/elasticsearch has no x-pack, which TLS and users need"),
+            $"the cluster was formed without TLS and cannot switch it on; "
+                + $"to start over with TLS, delete the cluster and its data: {Advice.Forget}"),
+        { Wanted: false } => new(false, "switched off by ClusterSecurity = off"),
+        { ImageHasSecurity: false } =>
+            new(false, "no TLS or users, because the test image quorum.test/elasticsearch has no x-pack"),
         _ => new(true, "TLS and users"),
     };
 }

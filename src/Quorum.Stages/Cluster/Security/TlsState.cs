@@ -89,8 +89,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             throw new StageException(
                 $"The SSM parameter {path}/tls/state cannot be read: {e.Message}",
-                $$"""set the parameter to {"trust":1,"certificates":1}, replacing each 1 with the folder number in use in {{path}}/tls/"""
-                    + "; these values are correct only if no rotation is in progress",
+                $$"""if no certificate rotation is in progress, set the parameter to {"trust":1,"certificates":1}"""
+                    + $". If the nodes' certificates are in a folder other than {path}/tls/1/, replace each 1 with that folder's number",
                 e);
         }
     }

@@ -45,7 +45,7 @@ public sealed class ElasticsearchAdapter(
         try
         {
             var nodes = await addresses(cancellation);
-            if (nodes.Count == 0) return ClusterSnapshot.Unreachable(at, "no slot has an address yet", goal.Slots.Length);
+            if (nodes.Count == 0) return ClusterSnapshot.Unreachable(at, "no slot has an instance with an IP address", goal.Slots.Length);
             if (_client is null || !nodes.SequenceEqual(_nodes)) (_nodes, _client) = (nodes, connect(nodes));
             var cluster = await ReadAsync(_client, goal, at, cancellation);
             return Needs is null ? cluster : await Needs.AddAsync(cluster, ecs, _client, cancellation);
@@ -174,7 +174,8 @@ public sealed class ElasticsearchAdapter(
     /// </summary>
     internal async ValueTask CallAsync(Func<ElasticsearchClient, Task> call)
     {
-        var client = _client ?? throw new TransientPortException("Quorum has not read the addresses of the Elasticsearch nodes yet");
+        var client = _client
+            ?? throw new TransientPortException("Quorum cannot call Elasticsearch yet, because it has not found the nodes' addresses");
         try
         {
             await call(client);

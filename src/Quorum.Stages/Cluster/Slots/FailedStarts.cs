@@ -17,7 +17,7 @@ namespace Quorum.Cluster.Slots;
 internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClock clock)
 {
     private const int Terminated = 143;
-    private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE instance";
+    private const string Requirements = "met all of its requirements.", NoInstance = "the slot has no ACTIVE ECS container instance";
 
     /// <summary>The time allowed for a task's last lines to reach CloudWatch Logs after ECS reports that the task has stopped.</summary>
     private static readonly TimeSpan LogDeliveryTime = TimeSpan.FromSeconds(15);
@@ -77,7 +77,7 @@ internal sealed class FailedStarts(EcsClusterReader cluster, SlotLogs logs, IClo
         var missing = required.Except(instance.Attributes.Select(each => each.Name)).ToList();
         if (missing.Count == 0) return null;
 
-        return $"the ECS agent of {instance.Ec2InstanceId} has not registered {Words.List(missing)}, which the task requires";
+        return $"the ECS agent of {instance.Ec2InstanceId} does not report support for {Words.List(missing)}, which the task requires";
     }
 
     private async Task<string?> CauseAsync(string slot, StopView failure, CancellationToken cancellation)

@@ -50,8 +50,8 @@ public sealed class ImagePull(IAmazonECS ecs, string cluster, IClock clock)
                     + string.Join("; ", failed.Select(each => $"{string.Join(", ", each)}: {each.Key}")));
         foreach (var slot in images.Keys.Except(tasks.Where(task => task.End == InstanceTaskEnd.Done).Select(task => slots[task.Instance])))
             progress.Report(new(
-                slot, "pulls the image when it starts",
-                Detail: tasks.Find(task => slots[task.Instance] == slot)?.Reason ?? "it has no ACTIVE instance"));
+                slot, "could not pull the image in advance, and will pull it at start-up",
+                Detail: tasks.Find(task => slots[task.Instance] == slot)?.Reason ?? "it has no ACTIVE ECS container instance"));
     }
 
     /// <returns>Slot → the image that it gets and does not have, and the role that pulls it.</returns>

@@ -42,7 +42,7 @@ internal static class ReadinessPort
                 throw new StageException(
                     $"On Elasticsearch {version}, restoring the global state would take every node "
                         + "out of the load balancer. Nothing was changed.",
-                    $"give the nodes a settings file that prevents this: {Advice.Deploy}, then {Advice.Again}");
+                    $"deploy first, which gives the nodes a settings file that prevents this: {Advice.Deploy}, then {Advice.Again}");
         }
     }
 }

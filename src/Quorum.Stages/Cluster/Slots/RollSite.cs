@@ -181,12 +181,13 @@ internal sealed class RollSite(
         var goal = new Goal(infra.ClusterName, Present.Slots.Select(slot => slot with { Launch = templates.GetValueOrDefault(slot.Name) }));
         var seen = await Instances.ReadAsync(goal, cancellation);
         var behind = goal.All.Where(slot => seen.BehindOf(slot, goal) is not null);
-        const string old = "on an instance launched before the last change of AMI, type, tags or user data";
+        const string old = "an outdated AMI, instance type, tags or user data";
         var hasOldBastion = await Instances.OldBastionAsync(cancellation) is not null;
-        if (behind.IsEmpty) return hasOldBastion ? $"the bastion is {old}; to replace it, run {Advice.RefreshInstances}" : "";
+        if (behind.IsEmpty) return hasOldBastion ? $"the bastion has {old}; to replace the bastion, run {Advice.RefreshInstances}" : "";
 
         var bastion = hasOldBastion ? "; the bastion's instance is also out of date" : "";
-        return $"{Words.Count(behind.Count, "slot")} {old} ({goal.Names(behind)}){bastion}; "
+        var has = behind.Count == 1 ? "has" : "have";
+        return $"{Words.Count(behind.Count, "slot")} ({goal.Names(behind)}) {has} {old}{bastion}; "
             + $"to replace the old instances, run {Advice.RefreshInstances}";
     });
 
@@ -216,7 +217,7 @@ internal sealed class RollSite(
     /// <summary>Observes the cluster once, without taking the lock or writing anything.</summary>
     public Task<Observation> ObserveAsync(
         Goal goal, Func<IReadOnlyList<Uri>, ElasticsearchClient> connect, CancellationToken cancellation) => AwsFailures.Explain(
-        "The cluster's state could not be read", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
+        "The slots' state could not be read from AWS", "ecs:Describe*, ecs:List*, ssm:GetParameter", async () =>
     {
         var ecs = await Ecs.ReadAsync(goal, cancellation);
         var cluster = await Elasticsearch(connect).ReadAsync(goal, ecs, cancellation);

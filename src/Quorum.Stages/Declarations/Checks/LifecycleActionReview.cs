@@ -62,7 +62,7 @@ internal sealed class LifecycleActionReview(SourceFile file, FieldCheck fields)
         var hasNumber = options.ContainsKey("number_of_replicas") || options.ContainsKey("total_shards_per_node");
         if (hasNumber || HasFilters(options)) return null;
 
-        return new("the action allocate has no settings", "delete it, or add number_of_replicas or an attribute");
+        return new("the action allocate has no settings", "delete the action, or set number_of_replicas, include, exclude or require");
     }
 
     private static Problem? OfChoice(JsonObject options, string name, params string[] choices)

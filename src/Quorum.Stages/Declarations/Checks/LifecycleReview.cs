@@ -107,7 +107,10 @@ internal sealed class LifecycleReview(SourceFile file, FieldCheck fields)
             }
 
             if (phase.Has(Mount) && phase.Repository != first.Repository)
-                file.Refuse(phase.Actions[Mount], "a policy can use only one repository", $"use {first.Repository} in every phase");
+                file.Refuse(
+                    phase.Actions[Mount],
+                    "all searchable_snapshot actions of a policy must use the same repository",
+                    $"use the repository {first.Repository} in every phase");
         }
     }
 

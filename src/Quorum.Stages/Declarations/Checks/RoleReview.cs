@@ -123,7 +123,8 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         var value = entry[name];
         if (Shape.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(Shape.IsText))) return true;
 
-        file.Refuse(value, $"{name} is empty, or contains a value that is not a string", "write at least one name, in quotes");
+        file.Refuse(
+            value, $"the field \"{name}\" is empty, or contains a value that is not a string", "write at least one name, in quotes");
         return false;
     }
 

@@ -24,7 +24,8 @@ internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
         if (script.AsObject().Remove("params"))
             file.Warn(script, "Elasticsearch does not store params", "send them with each request");
         if ($"{script["lang"]}" is not ("painless" or "mustache" or "expression"))
-            file.Warn(script["lang"]!, "this script language requires a plugin", "write painless, or mustache for a search template");
+            file.Warn(
+                script["lang"]!, "this script language requires a plugin", "set lang to painless, or to mustache for a search template");
         if ($"{script["lang"]}" == "mustache") CheckTemplate(script["source"]!);
     }
 

@@ -88,7 +88,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
         var problem = Shape.Named("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
         var gap = new Cron(schedule).Gap;
         if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < gap?.TotalMilliseconds)
-            problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", "raise it");
+            problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", $"increase {UnhealthyAfter}");
 
         if (problem is not null) file.Refuse(unhealthyAfter, problem.What, problem.Remedy);
     }

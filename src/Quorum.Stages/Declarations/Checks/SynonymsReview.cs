@@ -14,7 +14,7 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
     public void Check(JsonObject body)
     {
         var rules = body["synonyms_set"]!.AsArray();
-        if (rules.Count > Most) file.Refuse(rules, $"the set has more than {Most} rules", "split it");
+        if (rules.Count > Most) file.Refuse(rules, $"the synonym set has more than {Most} rules", "split it into several files");
 
         // Refuse a file that was pasted from an incomplete GET /_synonyms response, which has only ten rules by default. Applying the file
         // would delete all other rules of the set.
@@ -22,13 +22,14 @@ internal sealed class SynonymsReview(SourceFile file, FieldCheck fields)
             file.Refuse(
                 body,
                 $"this file is a pasted GET response that has only {rules.Count} of {count} rules, so the other rules would be lost",
-                $"request the synonym set again with ?size={Most}, or delete the count field");
+                $"request the synonym set again with ?size={Most} and paste that response; "
+                    + $"or, to keep only the rules in this file, delete the count field");
 
         var ids = new HashSet<string>();
         foreach (var rule in rules.Where(rule => fields.Check(rule, "a rule", "id:text synonyms:text!")))
         {
             if (!SynonymRules.IsValid($"{rule!["synonyms"]}"))
-                file.Refuse(rule, "the rule has a blank term, or more than one =>", "write a rule such as \"tv, television\"");
+                file.Refuse(rule, "the rule has a blank term, or more than one \"=>\" operator", "write a rule such as \"tv, television\"");
             if (rule["id"] is { } id && !ids.Add($"{id}"))
                 file.Refuse(rule, "an earlier rule has this id, and would be overwritten", "choose another id, or omit the id");
         }

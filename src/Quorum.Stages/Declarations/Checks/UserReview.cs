@@ -49,8 +49,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         {
             file.Refuse(
                 application,
-                "the field application can only be true, and cannot be combined with the field read",
-                "grant further permissions with the field roles");
+                "the field \"application\" has a value other than true, or is combined with the field \"read\"",
+                "write application: true without \"read\", and grant further permissions with the field \"roles\"");
         }
 
         // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.
@@ -117,7 +117,10 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private Account AsPerson(Account account, JsonNode body)
     {
         if (account.Target != nameof(Account.Reader))
-            file.Refuse(body, "own_password is only for a person, because a program reads its password from SSM", "delete it");
+            file.Refuse(
+                body,
+                "own_password is only for a person, but this user is for a program (it has the field application, append or monitoring)",
+                "delete own_password; a program reads its password from SSM");
 
         return account with { OwnsPassword = true };
     }
@@ -129,7 +132,8 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         // The message does not repeat the value, because somebody may have pasted a key.
         var choice = KeyChoice.Parse($"{word}");
         if (choice is null)
-            file.Refuse(word, "api_key has an invalid value; it only sets whether Quorum creates a key", $"write {KeyChoice.Choices}");
+            file.Refuse(
+                word, "api_key has an invalid value (Quorum generates the key, so you cannot supply one)", $"write {KeyChoice.Choices}");
 
         return choice ?? KeyChoice.None;
     }
@@ -138,14 +142,14 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     {
         if (!account.KeepsItsPermissions)
         {
-            file.Refuse(word, "the field rights is only for an application", "delete it, or add application: true");
+            file.Refuse(word, "the field \"rights\" is only for an application", "delete the field, or add application: true");
             return account;
         }
 
         var rights = ApplicationRole.Parse($"{word}");
         if (rights is not null) return account.WithPermissions(rights.Value);
 
-        file.Refuse(word, $"{word} is not a valid value for rights", $"write {ApplicationRole.Choices}");
+        file.Refuse(word, $"{word} is not a valid value for the field \"rights\"", $"set the field to {ApplicationRole.Choices}");
         return account;
     }
 
@@ -153,7 +157,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
     private List<string> Patterns(JsonNode? list)
     {
         if (list is JsonArray items && items.Any(item => item is not JsonValue))
-            file.Refuse(list, "an item of the list is not an index name", "write names or patterns, such as shop-*");
+            file.Refuse(list, "an item under \"read\" or \"append\" is not an index name", "write names or patterns, such as shop-*");
 
         var patterns = JsonTree.Texts(list).SelectMany(Split).ToList();
         foreach (var problem in patterns.Select(RolePattern.ProblemWith))
