@@ -41,7 +41,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
         return StageOutcome.Unchanged(Name, $"the cluster can be reached directly, at {address}")
             .Advising(Advice.ListNodes)
-            .Advising($"to write and search documents: {Advice.FirstApplication}");
+            .Advising($"to create a login that can write and search documents: {Advice.FirstApplication}");
     }
 
     public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
@@ -82,7 +82,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
 
         run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
         run.Output.Say($"  {curl}");
-        run.Output.Say("or, with Quorum logging in for you:");
+        run.Output.Say("or use Quorum's local proxy, which adds any credentials for you:");
         run.Output.Say($"  curl -K {proxy.OptionsFile} '{CurlProxy.UsualAddress}/{FirstRequest}'");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));

@@ -18,10 +18,10 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
         if ((int)answer.Status < 300) return Encoding.UTF8.GetString(answer.Bytes);
 
         var refusal = answer.Error();
-        throw new StageException(
-            refusal.Message,
-            $"{Advice.ListNodes} is an example of a valid request; without --curl-as, the user is read-only",
-            refusal);
+        var step = answer.Status == HttpStatusCode.Forbidden
+            ? "use --curl-as with a user who may send this request (the default user cannot read documents)"
+            : "check the request's path and body against the error above";
+        throw new StageException(refusal.Message, $"{step}; for an example of a valid request, run {Advice.ListNodes}", refusal);
     }
 
     /// <param name="user"><c>elastic</c>, or the name of an application or a reader. Null selects Quorum's read-only user.</param>
@@ -66,11 +66,12 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
             {
                 throw new StageException(
                     $"{request} got no response from {node.Host}, and may have been carried out: {lost.Message}",
-                    $"check the cluster before you send the request again: {Advice.Status}");
+                    $"before you send the request again, check with a GET request whether it took effect; "
+                        + $"to see the cluster's health, run {Advice.Status}");
             }
         }
 
-        throw failure ?? NoResponse("none of the nodes is a member of the cluster");
+        throw failure ?? new StageException("The request was not sent: Quorum found no node that is in the cluster.", Advice.Status);
     }
 
     /// <summary>
@@ -80,7 +81,7 @@ internal sealed class CurlClient(ProvisionedCluster cluster)
     private static StageException Refused(ClusterLogin login, ElasticsearchAnswer answer) => new(
         $"Elasticsearch refuses the user {login.User}: it is disabled, or its password is not the one in SSM",
         $"if the user was removed from cluster/users.yml, put it back and deploy to enable it again; "
-            + $"{Advice.Plan} lists other changes\n"
+            + $"to preview that deployment, run {Advice.Plan}\n"
             + $"to give the user a new password: {Advice.Docs("access")}",
         answer.Error());
 

@@ -30,16 +30,18 @@ internal sealed record CurlRequest(HttpMethod Method, string Path, byte[]? Body 
             problems.Add(TypedText.OneOf("CurlMethod", method, Methods));
         else if (IsWrite(method) && user is null)
             problems.Add(new(
-                "CurlAs", "", $"expected the user who sends the {method}: {LoginReader.Superuser}, or an application's name"));
+                "CurlAs", "", $"a {method} needs a user; add --curl-as with {LoginReader.Superuser} or an application's name"));
 
         var rightName = user is null ? null : Account.NameProblem(user);
         if (rightName is not null) problems.Add(new("CurlAs", user!, $"expected {rightName}"));
 
         if (body is ['@', .. var file] && !File.Exists(file))
-            problems.Add(new("CurlBody", body, "expected @ followed by the path of an existing file"));
+            problems.Add(new("CurlBody", body, "the file does not exist; check the path after the @"));
         else if (body is not (null or ['@' or '{' or '[', ..]))
             problems.Add(new(
-                "CurlBody", InputProblem.Secret, "expected JSON in single quotes, or @ followed by a file name"));
+                "CurlBody",
+                InputProblem.Secret,
+                "expected JSON in single quotes, or @ followed by a file name. Your value is hidden in case it contains a password"));
 
         if (problems.Count > 0) throw new InputException(problems);
     }

@@ -44,13 +44,14 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
         var isTurnedOff = context.Settings.SessionPlugin == SessionPlugin.None;
         var why = isTurnedOff
-            ? $"SessionPlugin is {SessionPlugin.None}"
+            ? $"the parameter SessionPlugin is '{SessionPlugin.None}', which turns tunnels off"
             : await context.Tunnels.WhyNoneAsync(cancellation);
         if (why is null) return;
 
+        var unset = isTurnedOff ? "unset SessionPlugin and " : "";
         throw new StageException(
             $"No slot was touched, because Quorum needs a Session Manager tunnel to create Kibana's service token: {why}.",
-            $"use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Again}\n"
+            $"{unset}use {SessionPlugin.Name} {SessionPlugin.Supported} or newer, then run {Advice.Again}\n"
                 + $"see {Advice.Docs("access")}");
     }
 
@@ -58,7 +59,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
     /// <exception cref="StepFailedException">The cluster is not ready for Kibana, or Kibana does not become healthy.</exception>
     public Task<StageOutcome> DeployAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation) =>
-        StepFailedException.OnFailureAsync("Kibana is not deployed", ApplyTaskAsync(task, progress, cancellation));
+        StepFailedException.OnFailureAsync("Kibana's deployment did not finish", ApplyTaskAsync(task, progress, cancellation));
 
     private async Task<StageOutcome> ApplyTaskAsync(
         KibanaTask task, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -184,7 +185,8 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
             return "after the roll, start a task with the new image, then stop the old task";
 
         if (runs.MemoryGiB != context.Settings.Infra.KibanaMemory)
-            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB, then stop the old task with {runs.MemoryGiB} GiB";
+            return $"start a task with {context.Settings.Infra.KibanaMemory} GiB of memory, "
+                + $"then stop the old task with {runs.MemoryGiB} GiB";
 
         var running = cluster!.Kibana!;
         if (await running.HaveSecretsChangedAsync(runs, cancellation))
@@ -192,7 +194,7 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
 
         var place = running.Outputs;
         var keepsAddress = place.HasAddressOf(context.Settings.Infra) && runs.IsAt(place) && place.TargetGroups.All(seen.HasJoined);
-        if (!keepsAddress) return "start a task for the changed address, then stop the old task";
+        if (!keepsAddress) return "start a task with the new URL or load balancer settings, then stop the old task";
 
         var getsNewZone = context.Settings.Infra.Zones.Except(cluster!.Infra.Zones).Any();
         if (getsNewZone || !seen.HasSubnetsOf(place)) return "after the roll, start a task in the new subnets, then stop the old task";

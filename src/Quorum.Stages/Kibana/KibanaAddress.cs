@@ -94,7 +94,7 @@ internal sealed class KibanaAddress(AwsClients aws, InfraOutputs infra, KibanaSe
         if (settings.Cloud != CloudKind.Local) return outcome;
 
         var here = await EmbeddedNetwork.FrontOfAsync(settings, TargetGroupReader.NameOf(group), cancellation);
-        return outcome.Advising($"the embedded AWS has no DNS and no certificates, which that address needs, so open {here}");
+        return outcome.Advising($"that address does not work on the embedded AWS (no DNS or certificates), so open {here}");
     }
 
     private string? Warning(QuorumSettings settings) => Outputs switch

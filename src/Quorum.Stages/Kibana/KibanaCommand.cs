@@ -50,7 +50,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
 
     private static StageException HasNoKibana(QuorumSettings settings)
     {
-        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.NameOf(settings.Profile)}, then run {Advice.DeployNewOption}";
+        Remedy addIt = $"add \"Kibana\": true to {ParameterFile.For(settings.Profile)}, then run {Advice.DeployNewOption}";
         return new($"{settings.ClusterName} has no Kibana.", settings.Kibana ? Advice.Deploy : addIt);
     }
 
@@ -71,7 +71,7 @@ internal sealed record KibanaCommand(string? ConnectPort, string? ConnectAs) : C
                 $"The user and password of {ConnectAs} are in {Path.GetRelativePath(run.Settings.Root, file)}");
         else if (ConnectAs is null)
             run.Output.Say(
-                $"To get a password for Kibana, specify the user elastic or a Reader account, "
+                $"To get a password for Kibana, add --connect-as with elastic or the name of a person who has a login, "
                     + $"for example: {Advice.Again.With("--connect-as", "elastic")}");
     }
 }

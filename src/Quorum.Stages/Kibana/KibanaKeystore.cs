@@ -65,6 +65,9 @@ internal sealed class KibanaKeystore
         if (!problems.Any()) return;
 
         throw new StageException(
-            string.Join('\n', problems), $"delete the parameter with aws ssm delete-parameter --name NAME, then run {Advice.Again}");
+            string.Join('\n', problems),
+            $"if you still need the value, first copy it to a parameter with a valid name; "
+                + $"delete each parameter listed above in the cluster's region with aws ssm delete-parameter --name NAME, "
+                + $"then run {Advice.Again}");
     }
 }

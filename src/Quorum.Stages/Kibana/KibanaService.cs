@@ -114,7 +114,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         if (now.Service is null) return;
         if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
 
-        await WaitOrStopAsync("Kibana to leave the previous zone", state => state.HasSubnetsOf(place), cancellation);
+        await WaitOrStopAsync("Kibana to leave the zone that is being replaced", state => state.HasSubnetsOf(place), cancellation);
     }
 
     /// <summary>Restarts a stopped service with its current revision, without waiting for the task.</summary>

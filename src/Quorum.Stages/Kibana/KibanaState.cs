@@ -82,6 +82,6 @@ internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnly
         if (last is null) return "";
 
         var reason = last.Containers?.FirstOrDefault()?.Reason ?? last.StoppedReason;
-        return $" (the last task stopped: {reason})";
+        return $" (the most recent task to stop gave this reason: {reason})";
     }
 }

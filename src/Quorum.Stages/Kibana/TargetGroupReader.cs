@@ -34,7 +34,7 @@ internal sealed class TargetGroupReader(AwsClients aws, string arn)
         void Expect(string field, string what, params string[] right)
         {
             var value = Text(group, field) ?? "missing";
-            if (!right.Contains(value)) flaws.Add($"{what} is {value}, not {right[0]}");
+            if (!right.Contains(value)) flaws.Add($"{what} must be {right[0]} but is {value}");
         }
     }
 

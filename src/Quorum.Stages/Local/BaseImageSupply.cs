@@ -7,7 +7,7 @@ namespace Quorum.Local;
 /// <summary>Knows which base images the local cluster needs, and where each may be pulled from.</summary>
 internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engine)
 {
-    private const string TestRegistry = "quorum.test/";
+    internal const string TestRegistry = "quorum.test/";
 
     public string KibanaToPull => settings.OfKibana.BaseImage;
 
@@ -32,8 +32,8 @@ internal sealed class BaseImageSupply(QuorumSettings settings, LocalEngine engin
         var isForTests = await engine.HasAnyBelowAsync(TestRegistry, cancellation);
         if (!isForTests) return null;
 
-        return $"the Docker engine has test images ({TestRegistry}), which mark it as an engine for tests. "
-            + "Tests must not contact remote registries, so Quorum pulls only from registries on this machine";
+        return $"the Docker engine appears to be used for Quorum's own tests, because it has images named {TestRegistry}*. "
+            + "These tests must not contact remote registries, so Quorum pulls only from registries on this machine";
     }
 
     public async Task<Pull> PullAsync(string image, IProgress<StageProgress> progress, CancellationToken cancellation)

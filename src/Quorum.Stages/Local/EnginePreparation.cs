@@ -69,16 +69,18 @@ internal sealed class EnginePreparation(
 
     private PreparedEngine WithoutImage(Pull failed, string runtime)
     {
-        var byHand = $"docker pull {settings.BaseImage}";
+        var byHand = settings.BaseImage.StartsWith(BaseImageSupply.TestRegistry, StringComparison.Ordinal)
+            ? "build the test image on this machine, or unset BaseImage to use Elastic's image"
+            : $"get the image: docker pull {settings.BaseImage}";
         if (runtime == "auto")
         {
-            Remedy remedy = $"get the image: {byHand}";
+            Remedy remedy = $"{byHand}";
             return new() { Obstacle = failed.Words, StepsToRealNodes = remedy.Then(RecreateAdvice(Advice.Again)) };
         }
 
         throw new StageException(
             $"This cluster needs real nodes, but {failed.Words}",
-            $"get the image: {byHand}\nthen {Advice.Again}\n"
+            $"{byHand}\nthen {Advice.Again}\n"
                 + $"or delete this cluster with all its data ({Advice.Forget}) and run with --local-runtime simulated");
     }
 

@@ -102,7 +102,7 @@ internal sealed record LocalUpCommand : Command
         {
             throw new StageException(
                 $"LocalRuntime = {given.LocalRuntime}, "
-                    + $"but the embedded AWS is already running with {health.RuntimeReason}.",
+                    + $"but the embedded AWS is already running with another runtime. At its start, it chose {health.RuntimeReason}.",
                 $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
                     + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
         }
@@ -110,7 +110,7 @@ internal sealed record LocalUpCommand : Command
         if (health is { Runtime: "containers", BaseImage: "" } && engine.Pulls.Count == 0)
         {
             throw new StageException(
-                $"The Docker engine has neither {string.Join(" nor ", given.BaseImages)}.",
+                $"The Docker engine has no Elasticsearch image for this cluster. It needs {string.Join(" or ", given.BaseImages)}.",
                 $"docker pull {given.BaseImage}\n"
                     + $"or delete this cluster with all its data ({Advice.Forget}) "
                     + $"and run with --local-runtime simulated");

@@ -93,7 +93,7 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         Unused(infra).SelectMany(unused => unused.Given(input, unused.Right(infra)).Take(1));
 
     private string Right(InfraConfig infra) => infra.NodeGroups.Length > 0
-        ? $"has no effect on any group; change {Key} in NodeGroups instead"
+        ? $"has no effect, because no node group uses this default; change {Key} in NodeGroups instead"
         : "has no effect unless you set \"dedicatedMasters\": true in InfraOptions";
 
     /// <returns>A "has no effect" message for each place that sets this parameter: the command line first, then the environment, then the

@@ -51,7 +51,8 @@ public static partial class InfraOptions
             if (pair.Split('=', 2) is not [{ Length: > 0 } key, { Length: > 0 } value])
                 Refuse(pair, "expected key=value, e.g. natGateways=one");
             else if (!seen.Add(key)) Refuse(pair, $"give {key} only once");
-            else if (Setting.OfKey(key) is { } setting) Refuse(key, $"must be set with the parameter {setting.Parameter}");
+            else if (Setting.OfKey(key) is { } setting)
+                Refuse(key, $"this key does not belong in InfraOptions; use the separate parameter {setting.Parameter}");
             else if (Find(key) is not { } option) Refuse(key, Unknown(key));
             else if (option.Set(settings, value) is { } changed) settings = changed;
             else Refuse(pair, $"expected {option.Right}");

@@ -30,7 +30,8 @@ public sealed record ParameterFile(string Name, string Text)
         }
 
         var (line, why) = json.Problem ?? (json.LineOf(json.Root), $"it holds a JSON {json.Root.ValueKind.ToString().ToLowerInvariant()}");
-        problems.Add(new(Name, "(unreadable)", $"expected a JSON object: {why}") { Place = new(Name, line) });
+        var reason = why.StartsWith("not ", StringComparison.Ordinal) || why == JsonText.TooDeep ? $"the file is {why}" : why;
+        problems.Add(new(Name, "(unreadable)", $"expected a JSON object, but {reason}") { Place = new(Name, line) });
         return values;
 
         void Add(string key, InputPlace place, JsonElement value)
@@ -75,11 +76,13 @@ public sealed record ParameterFile(string Name, string Text)
             if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
                 return [Problem(option.Name, $"is not a known option; did you mean {near}?")];
             if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
-                return [Problem($"{option}", "expected one plain value or list for each key, without a semicolon")];
+                return [Problem($"{option}", """expected one plain value, or a list such as ["a", "b"]; semicolons are not allowed""")];
 
             return from member in option.Value.EnumerateObject()
                    where Word(member.Value) is null
-                   select Problem($"{option.Name}: {member}", $"expected one plain value for {member.Name}; to unset it, delete the key");
+                   select Problem(
+                       $"{option.Name}: {member}",
+                       $"expected one plain value for {member.Name}, such as a string; to set no value, delete the key {member.Name}");
         }
 
         InputProblem Problem(string given, string right) => parameter.Problem(given.ReplaceLineEndings(" "), right, place);

@@ -64,11 +64,11 @@ internal static class SettingsValidator
             "DeployAccount",
             LocalAccount,
             $"expected the account to deploy into ({LocalAccount} is the account ID of the embedded AWS); "
-                + $"set it in {ParameterFile.NameOf(settings.Profile)}")
+                + $"set your own account ID in {ParameterFile.NameOf(settings.Profile)} to replace this value")
         : null;
 
     private static InputProblem? Security(QuorumSettings settings) => settings is { Cloud: CloudKind.Aws, Security: "off" }
-        ? new("ClusterSecurity", "off", "expected on: a cluster on AWS must have TLS and passwords")
+        ? new("ClusterSecurity", "off", "expected 'on', because a cluster on AWS must have TLS and passwords")
         : null;
 
     // Reject a repository URI that is given as the name. ECR would accept the URI as a name and create a second repository.
@@ -91,9 +91,11 @@ internal static class SettingsValidator
         if (image == QuorumSettings.OfficialImages + version) yield break;
         var colon = image.LastIndexOf(':');
         var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
-        if (image.Contains('@') || tag.Length == 0)
+        if (image.Contains('@'))
             yield return new(
                 "BaseImage", image, "expected repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
+        else if (tag.Length == 0)
+            yield return new("BaseImage", image, "expected repository:tag; add the Elasticsearch version as the tag");
         else if (isVersion && tag != version)
             yield return new(
                 "BaseImage", image, $"expected the tag {version}, to match ElasticsearchVersion; or omit BaseImage to use Elastic's image");
@@ -110,7 +112,7 @@ internal static class SettingsValidator
         return settings.Platforms.Contains(needed) ? null : new(
             "ImagePlatform",
             settings.Platform,
-            $"expected {needed}, alone or in linux/amd64+linux/arm64, "
+            $"expected {needed} (or linux/amd64+linux/arm64 for a multi-platform image), "
                 + $"because SlotInstanceType {settings.InstanceType} has {processors} processors");
     }
 
@@ -120,7 +122,11 @@ internal static class SettingsValidator
         var missing = needed.FirstOrDefault(slots => !settings.Platforms.Contains(slots.Key))?.First();
         if (missing is null) return null;
         var all = string.Join('+', needed.Select(slots => slots.Key).Order(StringComparer.Ordinal));
-        return new("ImagePlatform", settings.Platform, $"expected {all}, because the group {missing.Group} runs on {missing.InstanceType}");
+        return new(
+            "ImagePlatform",
+            settings.Platform,
+            $"expected {all}, because the image must run on every node group, and the instance type {missing.InstanceType} "
+                + $"of group '{missing.Group}' needs {QuorumSettings.PlatformOf(missing.InstanceType)}");
     }
 
     private static IEnumerable<InputProblem> Roles(QuorumSettings settings) =>

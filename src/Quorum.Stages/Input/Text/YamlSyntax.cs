@@ -10,6 +10,8 @@ internal static partial class YamlSyntax
     public const string Form =
         "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
+    private const string HalfSurrogate = @"a \u escape is only half of a surrogate pair";
+
     /// <returns>A parser for the validated text, or null if the file is not valid YAML.</returns>
     public static Parser? Open(TextFile file, Findings findings)
     {
@@ -27,7 +29,8 @@ internal static partial class YamlSyntax
         if (remainingError is not { } remaining) return Parse(indented);
 
         var (line, problem) = FirstWrongSpace(file) ?? remaining;
-        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", Form);
+        var advice = problem == HalfSurrogate ? "replace the escape with the character itself" : Form;
+        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", advice);
         return null;
     }
 
@@ -74,7 +77,7 @@ internal static partial class YamlSyntax
         }
         catch (ArgumentException)
         {
-            return (parser.Current?.Start.Line ?? 1, @"a \u escape is only half of a surrogate pair");
+            return (parser.Current?.Start.Line ?? 1, HalfSurrogate);
         }
         catch (InvalidOperationException)
         {
