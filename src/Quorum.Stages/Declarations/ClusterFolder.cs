@@ -44,7 +44,8 @@ internal static class ClusterFolder
 
             if (index >= MaxDefinitions || found.Count > MaxDefinitions)
             {
-                findings.Refuse(path, null, $"the folder has more than {MaxDefinitions} definitions", "declare fewer");
+                findings.Refuse(
+                    path, null, $"cluster/ has more than {MaxDefinitions} definitions, which is Quorum's limit", "remove some of them");
                 break;
             }
         }

@@ -134,7 +134,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         var name = disabled.Id.Name;
         var account = new Account(name, [.. disabled.Stored!.Uses.Select(role => role.Name)]);
         var command = account.Command.With("--login-action", "remove");
-        return $"put {name} back into users.yml to enable it again, or delete it permanently: {command}";
+        return $"to enable the user again, put {name} back into users.yml; to delete the user permanently: {command}";
     }
 
     /// <exception cref="StageException">A required password is missing or invalid.</exception>
@@ -191,8 +191,10 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     {
         if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
 
-        var problem = $"{change.Id} needs the Elasticsearch user name {user}, but somebody created a user of that name by hand";
-        throw ClusterFolder.Refused([$"{problem} → delete that user"]);
+        throw new StageException(
+            $"Quorum reserves two Elasticsearch user names for {change.Id}, to rotate its password. "
+                + $"It needs the name {user}, but somebody created a user of that name by hand.",
+            $"delete user {user} from Elasticsearch, then {Advice.Again}; nothing in cluster/ was applied");
     }
 
     private async Task MarkAsync(string name, string account, CancellationToken cancellation)
@@ -223,8 +225,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (password is { Length: >= MinPassword } && password.All(char.IsAsciiLetterOrDigit)) return password;
 
         throw new StageException(
-            $"{change.Wanted.Place}: the SSM parameter {parameter} is missing, "
+            $"{change.Wanted.Place}: initial_password refers to the SSM parameter {parameter}. That parameter is missing, "
             + $"or its value does not consist of {MinPassword} or more letters and digits.",
-            "store the password there as a SecureString, or delete initial_password to let Quorum generate a password");
+            "store the password in that parameter as a SecureString, or delete initial_password to let Quorum generate a password");
     }
 }

@@ -9,7 +9,8 @@ internal static class Drift
     /// <returns>The reason why Deploy must repair the user, or null if no repair is needed.</returns>
     public static string? RepairReason(Definition stored, ClusterContent content)
     {
-        if (stored.UnmarkedUsers.Count > 0) return $"{Words.List(stored.UnmarkedUsers)} was replaced by hand in Elasticsearch";
+        if (stored.UnmarkedUsers.Count > 0)
+            return $"its Elasticsearch user {Words.List(stored.UnmarkedUsers)} was overwritten by hand";
 
         return content.BrokenLogins.GetValueOrDefault(stored.Id);
     }
@@ -58,7 +59,8 @@ internal static class Drift
     {
         var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
-            $"{user} was disabled by hand, and cannot log in", $"remove it from users.yml, or enable it: {enable}");
+            $"its Elasticsearch user {user} was disabled by hand, and cannot log in",
+            $"remove the user's entry from users.yml, or enable {user} again: {enable}");
     }
 
     private static Problem? Hidden(Definition setting, ClusterContent content)

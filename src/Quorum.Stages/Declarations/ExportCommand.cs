@@ -27,7 +27,8 @@ internal sealed record ExportCommand : Command
 
         var folder = Path.Combine(run.Settings.Root, ClusterFolder.Name);
         var (files, leftOut) = Collect(run.Context, folder, content, declared);
-        if (content.HidesSynonyms) leftOut.Add($"left out the synonym sets: Quorum cannot read them until you run {Advice.Deploy}");
+        if (content.HidesSynonyms)
+            leftOut.Add($"left out the synonym sets: Quorum lacks permission to read them; to grant the permission, run {Advice.Deploy}");
         if (write)
         {
             foreach (var (path, body) in files) Write(Path.Combine(folder, path), body);
@@ -86,7 +87,7 @@ internal sealed record ExportCommand : Command
         if (id.Kind == Kind.OtherUser) return "its password cannot be read";
         if (JsonTree.Leaves(body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value)))
             return "it seems to hold a secret";
-        return isTaken ? "its file already exists; add the definition to that file by hand" : null;
+        return isTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
     }
 
     /// <summary>

@@ -145,7 +145,7 @@ internal sealed class FolderListing(string folder, ProfileNames profiles, Findin
         var meant = profiles.SynonymOf(suffix) ?? (hasPlainFile ? TypedText.Nearest(suffix, profiles.Known) : null);
         if (meant is null && !ProfileNames.IsUsual(suffix)) return;
 
-        var problem = $"there is no profile {suffix}, so this file applies to all profiles, under the name {file.Name}";
+        var problem = $"there is no profile {suffix}, so this file applies to all profiles, and its definition is named {file.Name}";
         Remedy remedy = meant is null ? $"the profiles are {Words.List(profiles.Known)}" : $"did you mean {meant}?";
         findings.Warn(file.Path, null, problem, remedy);
     }

@@ -36,7 +36,8 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
         }
         catch (ElasticsearchException unread)
         {
-            return [Problem.Warning($"the templates, pipelines and policies of the indices were not checked: {unread.Message}")];
+            const string problem = "could not check that this cluster has the templates, pipelines and policies that the indices need";
+            return [Problem.Warning($"{problem}: {unread.Message}")];
         }
     }
 
@@ -58,7 +59,7 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
             Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
         }
 
-        if (streams.Count > 0) Warn(Kind.Template, "an index template", await WithoutTemplateAsync(streams.Keys));
+        if (streams.Count > 0) Warn(Kind.Template, "a matching index template", await WithoutTemplateAsync(streams.Keys));
         return warnings;
 
         void Warn(Kind kind, string missing, List<string> users)

@@ -66,7 +66,8 @@ internal sealed class Objections
     {
         var schedule = new Cron($"{policy.Body["schedule"]}");
         var problem = schedule.Problem ?? TooFrequent(schedule, present);
-        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", "write a schedule such as 0 30 1 * * ?, which is in UTC");
+        var fix = schedule.Problem is null ? "take snapshots less often" : "write a schedule such as 0 30 1 * * ? (daily at 01:30 UTC)";
+        if (problem is not null) Add(Refusals, policy, $"the schedule {problem}", $"{fix}");
         if (schedule.Ignored is [_, ..] ignored)
             Add(Warnings, policy, $"Elasticsearch ignores {ignored} in the schedule", "delete that part, and write the time in UTC");
 
@@ -92,8 +93,9 @@ internal sealed class Objections
             .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
         foreach (var name in taken)
         {
-            var problem = $"{user.Id} needs the Elasticsearch user name {name}, but somebody created a user of that name by hand";
-            Add(Refusals, user, problem, "choose another name, or delete that user");
+            var problem = $"Quorum reserves two Elasticsearch user names for {user.Id}, to rotate its password. "
+                + $"It needs the name {name}, but somebody created a user of that name by hand";
+            Add(Refusals, user, problem, $"choose another name for {user.Id}, or delete user {name} from Elasticsearch");
         }
     }
 

@@ -65,7 +65,9 @@ internal static class PastedBody
             return new("this role is in Kibana's format", "run GET /_security/role/NAME in that Kibana's Console, and paste the response");
         if (!OnlyInOpenSearchRoles.Any(role.ContainsKey)) return null;
 
-        return new("this role is in OpenSearch's format", "rewrite it with the fields cluster and indices, and Elasticsearch's privileges");
+        return new(
+            "this role is in OpenSearch's format",
+            "rewrite it in Elasticsearch's format, with Elasticsearch's privileges under \"cluster\" and \"indices\"");
     }
 
     private static List<JsonNode?> Entries(Kind kind, JsonObject root)

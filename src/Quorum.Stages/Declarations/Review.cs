@@ -82,7 +82,7 @@ internal sealed partial class Review(SourceFile file, Version version)
     {
         if (IsReference(value))
         {
-            file.Refuse(value, $"{path} {WouldBeShown}", "delete it");
+            file.Refuse(value, $"{path} {WouldBeShown}", "delete the reference from this file");
             return;
         }
 

@@ -88,7 +88,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         if (isCertain) return Static;
 
         file.Warn(
-            value, $"{name} {Static.What} in Elasticsearch {_known.Version}", $"if the same is true of your version, {InTheImage}");
+            value, $"in Elasticsearch {_known.Version}, {name} {Static.What}", $"if the same is true of your version, {InTheImage}");
         return null;
     }
 

@@ -152,7 +152,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
                 RefuseLine(
                     line,
                     "YAML aliases are not supported",
-                    "write the value out; put a pattern that begins with * in quotes");
+                    "write the value out instead of the alias; if you meant a pattern that begins with *, put it in quotes");
                 return null;
             default:
                 RefuseLine(line, "this value cannot be converted to JSON", QuoteIt);
@@ -175,7 +175,10 @@ internal sealed class SourceFile(TextFile file, Findings findings)
 
         if (IsRefused || parser.TryConsume<MappingEnd>(out _)) return map;
 
-        RefuseLine(parser.Current?.Start.Line, "a YAML key is not plain text", "put values such as {{field}} in quotes");
+        RefuseLine(
+            parser.Current?.Start.Line,
+            "YAML reads part of this line as a key that is not plain text",
+            "if a value begins with braces, such as {{field}}, put it in quotes");
         return map;
     }
 

@@ -55,11 +55,11 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
     {
         var why = uuids is [] ? "no node reports a cluster UUID" : $"the nodes report different cluster UUIDs, {Words.List(uuids)}";
         return new(
-            $"The SSM parameter {Name} is missing, and cannot be restored from the nodes: {why}.",
+            $"The SSM parameter {Name}, which records the cluster's UUID, is missing. Quorum cannot restore it, because {why}.",
             $"store the cluster's UUID: aws ssm put-parameter --type String --name {Name} --value UUID, "
                 + $"then {Advice.Again}\n"
-                + $"the nodes log the UUID as cluster.uuid ({Advice.Logs}); "
-                + $"if the cluster has never formed, the value is {TaskSecrets.NotBootstrapped}");
+                + $"to find the UUID, look for cluster.uuid in the log of a node that has your data ({Advice.Logs}); "
+                + $"if the cluster has never formed, replace UUID with the word {TaskSecrets.NotBootstrapped}");
     }
 
     private static async Task<List<string>> QueryNodesAsync(ProvisionedCluster cluster, CancellationToken cancellation)

@@ -87,7 +87,7 @@ public static class GivenSettings
 
         yield return $"{file} is read only with --profile {settings.Profile}, "
             + "so runs with and without that option configure the same local cluster differently. "
-            + $"Move its values to {ParameterFile.Common}, or give the file another name and use that profile";
+            + $"Move its values to {ParameterFile.Common}, or rename it to parameters.NAME.json to define a separate profile";
     }
 
     private static string? TextOf(BuildInput input, string name)

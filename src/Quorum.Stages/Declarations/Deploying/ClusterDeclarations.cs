@@ -143,7 +143,7 @@ internal sealed class ClusterDeclarations(StageContext context)
         outcome = await StepFailedException.OnFailureAsync($"{DeclarationsDeployer.Title} is not applied", applying);
 
         var aligning = Deployer.AlignKeysAsync(cluster, outcome, cancellation);
-        return await StepFailedException.OnFailureAsync("the API keys are not checked", aligning);
+        return await StepFailedException.OnFailureAsync("the permissions of the API keys could not be checked or updated", aligning);
     }
 
     /// <summary>Returns a hash of all definitions. Checkouts with the same hash declare the same definitions.</summary>

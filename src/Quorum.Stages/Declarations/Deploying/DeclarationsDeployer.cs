@@ -176,7 +176,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         {
             // The API keys cannot be checked right now, for example because the bastion is down. Quorum has issued no API keys for this
             // cluster, so a warning is enough.
-            return outcome.Warn($"the API keys were not checked: {unreachable.Message}");
+            return outcome.Warn(
+                $"the permissions of API keys could not be checked; the next deployment tries again: {unreachable.Message}");
         }
 
         return keys.AddTo(outcome);

@@ -13,7 +13,7 @@ namespace Quorum.Declarations.Deploying;
 /// <summary>Writes the part of a plan that shows what applying <c>cluster/</c> would change.</summary>
 internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList<Definition> declared)
 {
-    private const string NoCluster = "there is no cluster to compare with";
+    private const string NoCluster = "there is no cluster to compare with, so every definition in cluster/ is listed";
 
     /// <param name="keepsImage">Whether the nodes will keep the image that they run.</param>
     /// <exception cref="StageException">A file is refused.</exception>
@@ -28,7 +28,8 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
         var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
         List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, because this run cannot test the logins"];
-        if (content.HidesSynonyms) notCompared.Add("not compared: the synonym sets, which Quorum cannot read until the next Deploy");
+        if (content.HidesSynonyms)
+            notCompared.Add("not compared: the synonym sets, because Quorum lacks permission to read them; the next Deploy grants it");
 
         var set = ChangesThatFit(content);
         var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
@@ -127,6 +128,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (certain.Count > 0) throw ClusterFolder.Refused(certain);
 
         return refusals.Select(
-            refusal => Problem.Warning($"the running nodes reject a definition, but may accept it after this deployment: {refusal}"));
+            refusal => Problem.Warning(
+                $"the running nodes reject a definition, but may accept it with this deployment's new image or settings: {refusal}"));
     }
 }

@@ -41,7 +41,7 @@ internal static class DeclarationsReader
         var size = CurlScript.Pack(body).Length;
         if (size <= CurlScript.MaxBodyCharacters) return null;
 
-        return $"the definition is too large to send: its packed size is {size >> 10} KiB, "
+        return $"the definition is too large to send: its size after gzip and base64 is {size >> 10} KiB, "
             + $"but a Systems Manager command can carry at most {CurlScript.MaxBodyCharacters >> 10} KiB";
     }
 }

@@ -22,7 +22,8 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         get
         {
             foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
-            if (!TriedLogins) yield return new("not compared", "the users' passwords, because this run cannot test the logins");
+            if (!TriedLogins)
+                yield return new("not compared", "the users' passwords with those in SSM, because this run cannot test the logins");
         }
     }
 
@@ -51,7 +52,7 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         {
             var stack = await context.Provisioning().ReadAsync(context.Settings, cancellation);
             var rules = await AwsFailures.Explain(
-                "The security groups were not compared",
+                "The security groups could not be checked for rules that were added by hand",
                 ForeignRules.Permission,
                 () => ForeignRules.ReadAsync(context.Aws.Ec2, stack.Graph, cancellation));
             return report with { Changes = [.. rules.Dangers, .. report.Changes] };

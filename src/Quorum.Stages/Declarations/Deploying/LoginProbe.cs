@@ -82,9 +82,9 @@ internal static class LoginProbe
         {
             var account = new Account(user.Id.Name, [.. user.Uses.Select(role => role.Name)]);
             var hint = account.Target == nameof(Account.Reader)
-                ? $" (set {DeclaredUsers.OwnPasswordField}: true to let a person choose their own password)"
+                ? $" (if this is intended, set {DeclaredUsers.OwnPasswordField}: true in users.yml)"
                 : "";
-            return $"the password of {published.User} is not the one in SSM{hint}";
+            return $"the password of its Elasticsearch user {published.User} is not the one in SSM{hint}";
         }
     }
 }

@@ -57,7 +57,8 @@ internal sealed class SynonymReload(ProvisionedCluster cluster)
         !index.IsClosed && index.All.Any(setting => Definition.UsedBySetting(setting.Key, setting.Value)?.Kind == Kind.Synonyms);
 
     private static StageOutcome Unsure(StageOutcome outcome, List<string> indices) => outcome.Warn(
-        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms; once the cluster is green, see {Advice.Docs("synonyms")}");
+        $"searches in {RestoreSelection.Listed(indices)} may ignore synonyms, because Quorum could not reload the synonyms on every shard. "
+            + $"Once the cluster is green, reload them as described in {Advice.Docs("synonyms")}");
 
     /// <summary>
     /// Returns whether synonyms can be reloaded now. The synonyms index must be available, and the given indices must have no initializing

@@ -61,6 +61,6 @@ internal static class AnalysisFiles
             return new(setting.From, $"the image lacks {path}, which {setting.Name} refers to", remedy, IsRefused: true);
 
         var problem = $"{setting.Name} refers to {path}, which is not copied into the image from images/elasticsearch";
-        return new(setting.From, problem, $"unless the base image or the Dockerfile provides the file, {remedy}");
+        return new(setting.From, problem, $"ignore this if the base image or the Dockerfile provides the file; otherwise {remedy}");
     }
 }

@@ -85,7 +85,7 @@ internal sealed class FitCheck
 
         return new(
             setting,
-            $"{setting.Id.Name}: {limit} leaves room for {limit * nodes} shard copies on {nodes} data nodes, "
+            $"{setting.Id.Name}={limit} leaves room for {limit * nodes} shard copies on {nodes} data nodes, "
                 + $"but the cluster needs {needed}",
             $"raise the limit to more than {needed / nodes}",
             IsRefused: true);
@@ -183,5 +183,6 @@ internal sealed class FitCheck
         return misfit is { In.Place.Length: 0 } ? misfit with { In = policy, What = OfStored(misfit) } : misfit;
     }
 
-    private static string OfStored(Misfit misfit) => $"in {misfit.In.Id}, which no file in cluster/ declares: {misfit.What}";
+    private static string OfStored(Misfit misfit) =>
+        $"this policy conflicts with {misfit.In.Id}, which exists in Elasticsearch but has no file in cluster/; {misfit.What}";
 }

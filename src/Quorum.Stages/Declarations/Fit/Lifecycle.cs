@@ -74,7 +74,7 @@ internal sealed class Lifecycle(Definition policy)
                 index.Template,
                 $"{policy.Id} has a rollover action, but this template defines neither a data stream nor {AliasSetting}; "
                     + "the policy would stop with an error, and delete nothing",
-                $"add \"data_stream\": {{}}, or set {AliasSetting}, or delete the rollover");
+                $"add \"data_stream\": {{}} or {AliasSetting} to the template, or delete the rollover from the policy");
         }
 
         var giver = index.Parts.FirstOrDefault(part => GivesAlias(part, alias.Value));

@@ -29,7 +29,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         var required = index[RequiredTier];
         if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
         if (inTier.Count == 0)
-            return new(required!.From, $"no planned node in the index's tier matches {required}", "delete that setting", IsRefused: true);
+            return new(required!.From, $"no node in the index's tier would match {required}", "delete that setting", IsRefused: true);
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));
@@ -37,7 +37,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         if (slots.Count == 0)
         {
             Remedy remedy = $"delete the filter, or give a node group that attribute: {Advice.Docs("node-groups")}";
-            return new(filters[^1].From, $"no planned node in the index's tier matches {filter}", remedy, IsRefused: true);
+            return new(filters[^1].From, $"no node in the index's tier would match {filter}", remedy, IsRefused: true);
         }
 
         return OverLimit(index, slots.Count, primariesOnly: true)
@@ -66,7 +66,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
 
     private static Misfit NoTier(NewIndex index) => new(
         index[TierPreference]?.From ?? index.Template,
-        $"no planned node is in the tier {string.Join(" or ", TiersOf(index))}",
+        $"no node of this profile is in the tier {string.Join(" or ", TiersOf(index))}",
         $"choose a tier that a node group has, or add such a group: {Advice.Docs("node-groups")}",
         IsRefused: true);
 
@@ -100,7 +100,8 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
             return new(
                 limit == clusterLimit ? index.Template : limit.From,
                 $"{limit} leaves room for only {(long)most * nodes} of an index's {needed} {what} on {Words.Count(nodes, "node")}",
-                $"raise the limit to {Math.Ceiling((double)enough / nodes)} or more, or use fewer shards",
+                $"raise the limit to {Math.Ceiling((double)enough / nodes)} or more, "
+                    + $"so that all primaries and replicas fit, or use fewer shards",
                 IsRefused: primariesOnly);
         }
 

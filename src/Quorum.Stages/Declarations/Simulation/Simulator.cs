@@ -60,7 +60,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
 
         var component = changed[Composition.ComponentsOf(definition).First(changed.ContainsKey)];
         return $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
-            + "→ change that template in cluster/ too; if you are removing the template, deploy its removal before this change";
+            + $"→ change {definition.Id} in cluster/ too; if you are removing {definition.Id}, do that first, in a separate deployment";
     }
 
     /// <returns>Why the node refuses the definition, or null if it does not.</returns>

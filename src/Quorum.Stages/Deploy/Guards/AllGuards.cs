@@ -136,7 +136,7 @@ internal static class AllGuards
         {
             var problem = await guard.Evaluate(run);
             if (problem is not null && run.IsPreview && guard.ProvisionMayRepair && await run.HasSomethingToProvisionAsync())
-                throw new NotCheckedException("the check fails now, but a real deployment first runs ProvisionInfra, which may fix it");
+                throw new NotCheckedException("it would fail now, but a deployment checks it after ProvisionInfra, which may fix it");
 
             return problem;
         }

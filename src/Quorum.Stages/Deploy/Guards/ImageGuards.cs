@@ -25,7 +25,7 @@ internal static class ImageGuards
         {
             // Denied access to Kibana's ECR repository stops a deployment or dry run. Plan only warns about it.
             throw new StageException(
-                $"This IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
+                $"Your IAM role has no access to Kibana's ECR repository {kibana.Settings.RepositoryName} yet. Nothing was changed.",
                 $"log in as an administrator of the account and run {Advice.ProvisionInfra} once; then {Advice.Again}",
                 denied);
         }
