@@ -34,7 +34,7 @@ internal static partial class SlotFailure
     /// <summary>Returns the advice for a task that could not get its parameters from SSM, or null for any other failure.</summary>
     internal static string? ForMissingParameter(RollView view, int slot) =>
         slot < view.Ecs.Slots.Length && view.Ecs.Slots[slot].LastFailure is { } failure && UnreadSecrets().IsMatch(failure.Reason)
-            ? $"the slot's data is not the cause: its task cannot read a parameter in SSM; "
+            ? $"the slot's task cannot read a parameter in SSM (the slot's data is not the cause); "
                 + $"to see how to restore a missing parameter, run {Advice.Status}"
             : null;
 
@@ -59,7 +59,7 @@ internal static partial class SlotFailure
     {
         null => "its container never ran",
         0 or 143 => $"it exited by itself (exit code {code})",
-        1 => "Elasticsearch refused to start (exit code 1) because of a setting, its data, or another node's lock on the data directory",
+        1 => "Elasticsearch refused to start (exit code 1) because of an invalid setting, unusable data, or a locked data directory",
         78 => "a bootstrap check failed (exit code 78): check vm.max_map_count, ulimits and memory lock",
         StopView.Killed => "it was killed (exit code 137): out of memory, or the stop timeout was too short",
         _ => $"exit code {code}",
@@ -87,20 +87,20 @@ internal static partial class SlotFailure
         const string second = "restored";
         var name = view.NameOf(slot);
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
-        var onlyThere = !view.ClusterRead ? "the cluster cannot be read, so it is possible that a shard"
-            : lost is null ? null : $"shard {lost}";
+        var onlyThere = !view.ClusterRead ? $"Quorum cannot read the cluster, so {name} may hold the only copy of a shard"
+            : lost is null ? null : $"shard {lost} has no started copy outside {name}";
         return string.Join(
             Environment.NewLine,
             $"(1) fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; {name} is "
                 + "restarted first, and no other slot is touched until it has rejoined",
             "(2) roll back, if the new version failed before it opened the data: configure the earlier version again, then run "
-                + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; Elasticsearch itself refuses data that is too new",
+                + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; if the data was opened, the node refuses to start",
             onlyThere is not null
-                ? $"(3) wipe and rebuild is NOT safe now: {onlyThere} has no started copy outside {name}"
+                ? $"(3) wipe and rebuild is NOT safe now: {onlyThere}"
                 : $"(3) wipe and rebuild the slot, since every shard has a started copy outside {name}: "
                     + Advice.To("WipeSlot").With("--slot-to-wipe", name),
             "(4) restore the snapshot taken before the roll, which lacks all later writes: deploy the earlier version as a second cluster "
-                + $"with a profile named {second}, then run "
+                + $"from a new profile named {second}, then run "
                 + Advice.To("RestoreData").With("--profile", second).With("--restore-from", view.Goal.ClusterName)
                     .With("--restore-snapshot", $"quorum-before-{view.Goal.Slots[slot].Version}"));
     }

@@ -45,9 +45,10 @@ internal static class PlacementRules
     public static bool MayHold(RollView view, ShardView shard, int slot) => InTier(view, shard).Contains(slot) && Admits(view, shard, slot);
 
     public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
-        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if no shrink is running, remove the setting "
-            + $"(if a shrink has failed, save the value first, and set it again before you retry the shrink): {cramped.ResetRequest}"
-        : $"unless an ILM shrink still needs the setting, change it or reset it: {cramped.ResetRequest}";
+        ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if a shrink is running, wait for it. "
+            + "If a shrink has failed, note the setting's value, so that you can set it again before you retry the shrink. "
+            + $"When no shrink is running, remove the setting: {cramped.ResetRequest}"
+        : $"wait for any running ILM shrink to finish, and change the setting or reset it: {cramped.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
     public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
@@ -113,7 +114,7 @@ internal static class PlacementRules
 
         ConstrainedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
-            $"{setting} allows {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
+            $"{setting} allows the index on {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
                 + $"which leaves room for only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")}",
             Reset(first.Index, names));
     }

@@ -91,7 +91,7 @@ internal static class ShardRules
         if (Barring(view, slot) is { } barring)
         {
             return new(
-                $"{what} {barring.Shard.Index} any more: the node does not match {barring.Filter}, an allocation filter of that index",
+                $"{what} shards of {barring.Shard.Index} any more: the node does not match the index's allocation filter {barring.Filter}",
                 ChangeAttributeOrFilter(barring.Shard) + orRollBack);
         }
 
@@ -127,6 +127,6 @@ internal static class ShardRules
     }
 
     private static string ChangeAttributeOrFilter(ShardView shard) =>
-        $"keep the attribute as it was, or first change the index's allocation filter (PUT /{shard.Index}/_settings) "
+        $"keep the node attribute's old value, or first change the index's allocation filter (PUT /{shard.Index}/_settings) "
             + $"so that it allows both the old and the new value; then run {Advice.Deploy}; {OrSkip(Name)}";
 }

@@ -43,7 +43,10 @@ internal static class TopologyRules
         // A node that came back votes again only after a moment. Until then fewer vote, and one loss more would stop the cluster.
         var (voters, whole) = (cluster.Voters.Count, WholeConfiguration((view.Goal.Masters & cluster.Joined) - unable));
         return voters < whole
-            ? new($"{name} cannot stop while the voting configuration has only {voters} of {Count(whole, "voter")}", BringVotersBack)
+            ? new(
+                $"{name} cannot be stopped yet: the voting configuration has only {voters} of the expected {Count(whole, "voter")}",
+                "wait for Elasticsearch to add the other master-eligible nodes as voters (a voting exclusion prevents this); "
+                    + "then run again")
             : null;
     }
 
@@ -72,7 +75,7 @@ internal static class TopologyRules
             // The only node of a tier has to be restarted some time; the set must then not take more.
             if (members.Count < 2 || !members.IsWithin(set)) continue;
             return new(
-                $"all {members.Count} nodes of tier {tier.ToString().ToLowerInvariant()} would be down at the same time",
+                $"the whole {tier.ToString().ToLowerInvariant()} tier ({members.Count} nodes) would be down",
                 $"give the tier a node in another zone; {OrSkip("tier-keeps-a-member")}");
         }
         return null;

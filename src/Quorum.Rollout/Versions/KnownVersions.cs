@@ -69,7 +69,7 @@ public sealed class KnownVersions
     public IEnumerable<string> Doubts(string running, DateTimeOffset now)
     {
         if (now.UtcDateTime - DateTime.Parse(AsOf, CultureInfo.InvariantCulture) > Life)
-            yield return $"the list of known versions dates from {AsOf} and may lack recent Elasticsearch bugs: "
+            yield return $"Quorum's list of known versions dates from {AsOf} and may not cover recent Elasticsearch bugs: "
                 + "upgrade Quorum, or check Elasticsearch's release notes";
         if (!Lists(ElasticsearchVersion.Parse(running)))
             yield return $"the cluster runs Elasticsearch {running}, which is not in the list of known versions: read its release notes";
@@ -142,13 +142,17 @@ public sealed class KnownVersions
         var refused = known.Where(found => allowed?.Contains(found.Problem.Name) != true).ToList();
         if (refused.Count == 0) return [.. known.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal)];
         var lines = refused.Select(found =>
-            $"Elasticsearch {found.Step} is refused: {found.Problem.Text} ({found.Problem.Name}; {found.Problem.Source}; as of {AsOf})");
+            $"Elasticsearch {found.Step} is refused: {found.Problem.Text} "
+                + $"(problem name: {found.Problem.Name}; source as of {AsOf}: {found.Problem.Source})");
         var names = refused.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal);
         var isBadItself = refused[0].Step == target;
         var wayOut = isBadItself ? InsteadOf(to, present) ?? refused[^1].Problem.WayOut : refused[0].Problem.WayOut;
+        var otherwise = refused.Exists(found => found.Problem.NeverStarts)
+            ? "no option can make Elasticsearch accept the refused version change"
+            : $"or accept the risk with --allow-versions {string.Join('+', names)}";
         throw new StageException(
             string.Join(Environment.NewLine, lines),
-            $"{wayOut}; or accept the risk with --allow-versions {string.Join('+', names)}");
+            $"{wayOut}; {otherwise}");
     }
 
     /// <summary>

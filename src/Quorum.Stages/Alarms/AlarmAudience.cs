@@ -12,8 +12,8 @@ namespace Quorum.Alarms;
 internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList<Subscriber> Subscribers)
 {
     public static Remedy Remedy =>
-        $"Open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). To send a new confirmation mail to an "
-        + $"address that is not subscribed, run {Advice.ProvisionInfra}";
+        $"To confirm a subscription, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
+        + $"If a configured address is not subscribed, or a configured topic is not notified, run {Advice.ProvisionInfra}";
 
     public IReadOnlyList<string> Reached => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
@@ -40,7 +40,7 @@ internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList
     private ExpiringItem ExpiryOf(string address)
     {
         const string confirm = "open the link in the mail from AWS Notifications";
-        Remedy subscribe = $"{Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";
+        Remedy subscribe = $"run {Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";
         var renewal = IsListed(address) ? confirm : subscribe;
         return new("alarm-mail", "the email subscription to the alarms", At: null, renewal) { Why = WhyNotReached(address) };
     }

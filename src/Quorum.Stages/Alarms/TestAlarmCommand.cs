@@ -59,8 +59,9 @@ internal sealed record TestAlarmCommand : Command
         }
 
         var summary = $"the alarm {alarm} went to {Words.List(reached, none: "nobody")}";
+        var conjunction = reached.Count > 0 ? "but" : "because";
         if (problems.Count > 0)
-            throw new StageException($"{summary}: {string.Join("; ", problems)}", AlarmAudience.Remedy);
+            throw new StageException($"{summary}, {conjunction} {string.Join("; ", problems)}", AlarmAudience.Remedy);
 
         return StageOutcome.Changed(Name, summary, [.. warnings]);
     }

@@ -56,7 +56,8 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         {
             var share = Percent(Tier.LimitWithoutAZone!.Value);
             var when = When(daysWithoutAZone);
-            lines.Add($"{Tier.Name}:{when} the disks are too full (over {share:0} %) to rebuild the shards if a zone fails");
+            var verb = daysWithoutAZone == 0 ? "are" : "are expected to be";
+            lines.Add($"{Tier.Name}:{when} the disks {verb} too full (over {share:0} %) to rebuild the shards if a zone fails");
         }
 
         var isUrgent = Within(UrgentDays, Tier.Limit);

@@ -61,7 +61,7 @@ internal sealed record HttpsCertificate(NodeIdentity Identity, string RootPem)
 
         StageException Refused(string why) => new(
             $"The HTTPS certificate in {source} cannot be used: {why}. No node was touched.",
-            $"store the private key, the certificate and its CAs up to the root in that parameter, "
+            $"store the private key (without a password), a valid server certificate and its CAs up to the root in that parameter, "
                 + $"as one PEM text: {Advice.Docs("https-certificate")}");
     }
 

@@ -32,7 +32,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         if (pem is null)
             throw new StageException(
                 $"httpsCertificate specifies the SSM parameter {source}, which does not exist.",
-                Advice.Docs("https-certificate"));
+                $"correct the name, or store your certificate and its key in that parameter: {Advice.Docs("https-certificate")}");
 
         string?[] hosts =
         [

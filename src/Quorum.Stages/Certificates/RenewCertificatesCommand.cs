@@ -122,6 +122,6 @@ internal sealed record RenewCertificatesCommand : Command
     {
         var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {ValidUntil(lives.NodesEnd)}");
         return outcome.Advising(
-            $"on or after {ExpiringItem.Day(lives.NodesDueFrom)}, renew the certificates without an outage with {Advice.Deploy}");
+            $"to renew the certificates without an outage, wait until {ExpiringItem.Day(lives.NodesDueFrom)} and run {Advice.Deploy}");
     }
 }

@@ -51,7 +51,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         ? bastion.InstanceId
         : throw new HttpRequestException(
             HttpRequestError.ConnectionError,
-            "request not sent: the bastion is down, so a slot relays requests instead, and a slot cannot reach its own load balancer");
+            "request not sent: the bastion is down, and the slot that relays requests in its place cannot reach the load balancer");
 
     private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {
@@ -151,7 +151,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     }
 
     private static HttpRequestException Gone(string clusterName) => new(HttpRequestError.ConnectionError,
-        $"neither the bastion of {clusterName} nor a slot is connected to Systems Manager, which ClusterAccess = ssm requires: "
+        $"ClusterAccess = ssm needs a bastion or a slot that is connected to Systems Manager, but cluster {clusterName} has none: "
             + $"set \"bastion\": true in InfraOptions, then run {Advice.ProvisionInfra}; "
             + $"or use ClusterAccess = direct from inside the VPC");
 }

@@ -37,7 +37,7 @@ internal static class CertificateCheck
 
         var reasons = chain.ChainStatus.Select(each => each.StatusInformation.Trim());
         return Has(chain.ChainStatus, X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot)
-            ? $"TLS: the node's certificate is from a CA that is not in the ca-certificate parameter ({own.Issuer})"
+            ? $"TLS: the node's certificate is from a CA ({own.Issuer}) that is not in the SSM parameter ca-certificate"
             : $"TLS: the node's certificate is refused: {string.Join("; ", reasons)}";
     }
 

@@ -88,7 +88,8 @@ public sealed class LocalProxy(HttpMessageInvoker http, IReadOnlyList<Uri> nodes
                     System.Text.Encoding.UTF8.GetBytes(context.Request.Headers[TokenHeader] ?? ""),
                     System.Text.Encoding.UTF8.GetBytes(Token)))
             {
-                await AnswerAsync(context, HttpStatusCode.Unauthorized, $"the header {TokenHeader} is missing or has the wrong token");
+                var why = $"the header {TokenHeader} is missing or has the wrong token: use the curl -K command that Connect printed";
+                await AnswerAsync(context, HttpStatusCode.Unauthorized, why);
                 return;
             }
             using var body = new MemoryStream();

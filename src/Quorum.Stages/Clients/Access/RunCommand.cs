@@ -159,11 +159,11 @@ internal sealed class RunCommand(
             return seen.StatusDetails switch
             {
                 "Pending" or "Delayed" when clock.Now - sent >= NotDelivered =>
-                    throw NotReached(instanceId, $"the command did not reach the bastion {instanceId} in time"),
+                    throw NotReached(instanceId, $"the SSM command did not reach the bastion {instanceId} in time"),
                 "Pending" or "InProgress" or "Delayed" or "Cancelling" or null => null,
                 "Success" or "Failed" => new(seen.ResponseCode ?? 0, seen.StandardOutputContent ?? "", seen.StandardErrorContent ?? ""),
                 "DeliveryTimedOut" or "Undeliverable" or "Terminated" or "InvalidPlatform" or "AccessDenied" =>
-                    throw NotReached(instanceId, $"the command did not reach the bastion {instanceId}: {seen.StatusDetails}"),
+                    throw NotReached(instanceId, $"the SSM command did not reach the bastion {instanceId}: {seen.StatusDetails}"),
                 _ => throw new HttpRequestException(
                     HttpRequestError.ResponseEnded, $"SSM command {commandId} on {instanceId} finished with status {seen.StatusDetails}"),
             };

@@ -93,7 +93,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
             if (version is null) return $"{Name} does not print its version";
             return version > LastWithTheTokenInItsArguments
                 ? null
-                : $"{Name} {version} takes the session's token as an argument, which other users of this machine can see: "
+                : $"{Name} {version} takes the session's token as an argument, which other users of this machine can see; "
                     + $"install {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
@@ -107,8 +107,8 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
     /// </summary>
     internal async Task<string> RequirementsAsync(CancellationToken cancellation)
     {
-        var needs = $"the plugin needs the permission ssmmessages:OpenDataChannel and a WebSocket to ssmmessages.{Region}.amazonaws.com, "
-            + "which a proxy may block";
+        var needs = "check that your role has the permission ssmmessages:OpenDataChannel, "
+            + $"and that no proxy blocks WebSockets to ssmmessages.{Region}.amazonaws.com";
         try
         {
             var version = await VersionAsync(cancellation);

@@ -119,7 +119,8 @@ internal sealed partial class SessionTunnel
         {
             var read = await base.ReadAsync(buffer, cancellationToken);
             if (_answered || buffer.IsEmpty) return read;
-            if (read == 0) throw new IOException("Connection refused, or the bastion has no route to the host or cannot resolve its name");
+            if (read == 0)
+                throw new IOException("the host refused the connection, or the bastion cannot reach the host or resolve its name");
             (_answered, tunnel.MayBeBroken) = (true, false);
             return read;
         }

@@ -233,8 +233,8 @@ internal sealed class SessionTunnels(
         InvalidDocumentException =>
             $"the SSM document {document} is missing; an administrator can create it with {Advice.ProvisionInfra}",
         AmazonServiceException { ErrorCode: "AccessDeniedException" } =>
-            $"ssm:StartSession with {document} is not allowed; an administrator can grant it to the workflows' roles "
-                + $"with {Advice.ProvisionInfra}",
+            $"this role may not call ssm:StartSession with the SSM document {document}; "
+                + $"an administrator can grant that permission to the GitHub workflows' roles with {Advice.ProvisionInfra}",
         _ => $"Session Manager did not start a session: {failure.Message}",
     };
 

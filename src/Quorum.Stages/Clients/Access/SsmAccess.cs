@@ -152,7 +152,7 @@ public sealed class SsmAccess : HttpMessageHandler
             NothingSent or NoSuchProgram => throw new HttpRequestException(
                 HttpRequestError.ConnectionError,
                 $"the bastion sent no request: {output.Error.Trim()}; "
-                    + "either its role cannot read an SSM parameter, or the bastion lacks a required tool"),
+                    + "either the bastion's role cannot read an SSM parameter, or the bastion lacks a required tool"),
             _ => throw new HttpRequestException(HttpRequestError.ResponseEnded, $"the bastion's script failed: {output.Error.Trim()}"),
         };
     }

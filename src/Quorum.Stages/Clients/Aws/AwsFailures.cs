@@ -82,8 +82,8 @@ internal static class AwsFailures
         RefusedPortException => $"check the role's permissions ({rights}) and run again: the command continues where it stopped",
         { InnerException: AmazonServiceException failure } when IsThrottling(failure) =>
             "AWS limits these calls for the whole account: run again when other tools are less busy; Quorum continues where it stopped",
-        _ => "AWS did not respond in time: check the network (for the embedded AWS, check .nuke/temp/local/PROFILE/log.txt) and run "
-            + "again: the command continues where it stopped",
+        _ => "the failure may be temporary: run again, and the command continues where it stopped. If it fails again, "
+            + "check the network and any proxy (for a local cluster, read log.txt in its folder under .nuke/temp/local)",
     };
 
     /// <summary>Returns true if AWS rejected the call because of a rate limit. Such a call had no effect.</summary>
