@@ -57,10 +57,10 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
 
         var shards = RestoreSelection.Listed(plan.Damaged.Select(index => $"{index}"));
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
-        var stopped = refusing is [] ? "" : $", and the shippers of {RestoreSelection.Listed(refusing)} are stopped";
+        var stopped = refusing is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
-            $"Nothing was changed: the repair would permanently discard everything written to {shards} after the snapshot, "
-                + "so it needs your confirmation.",
+            $"Nothing was changed: the repair would permanently discard everything written after the snapshot to these shards: {shards}. "
+                + "It therefore needs your confirmation.",
             $"if that data cannot be recovered from any volume{stopped}, confirm the repair: {session.Run.Settings.Consent.Confirming}");
     }
 
@@ -118,7 +118,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
 
         await FinishAsync(index.Name, resumes: false);
         var taken = Durations.Day(index.Snapshot.Started);
-        session.Warn($"anything written to {index} after {taken} is lost, because it is not in the snapshot");
+        session.Warn(
+            $"anything written to {index} after {taken} is lost, because the missing shards were restored from a snapshot of that time");
     }
 
     /// <summary>

@@ -230,7 +230,7 @@ internal sealed record RestoreDataCommand(
         await WarnOfAMoveAsync(session, proofs);
         await session.FinishAsync(plans);
         RequireProved(proofs, record);
-        if (record.Undo is not null) run.Output.Say($"The replaced state is kept in snapshot {record.Undo}");
+        if (record.Undo is not null) run.Output.Say($"The cluster's state from before the restore is kept in snapshot {record.Undo}");
 
         var repaired = inPlace.Results;
         string[] results = proofs.Count == 0 ? [.. repaired] : [.. repaired, RestoreProof.Summary(proofs)];
@@ -266,8 +266,9 @@ internal sealed record RestoreDataCommand(
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
         if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
 
-        session.Warn($"the snapshot was taken during an unfinished MoveIn, so these indices were restored read-only: {move}; "
-            + $"a later snapshot may hold more data; to allow writes anyway: {OpenMove.Keeping(move.Indices)}");
+        session.Warn($"the snapshot was taken during an unfinished MoveIn, so these indices were restored read-only: {move}. "
+            + $"A later snapshot may hold more of the migrated data. To make the indices writable as they are: "
+            + $"{OpenMove.Keeping(move.Indices)}");
     }
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);

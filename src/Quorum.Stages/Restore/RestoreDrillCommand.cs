@@ -71,7 +71,8 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         var changed = results.Find(result => result.DiffersFrom is not null);
         if (changed is null) return outcome;
         return outcome.With(
-            "Compared", $"with a new snapshot taken for the drill, because the index was written to since {changed.DiffersFrom}");
+            "Compared",
+            $"the index with its copy from a new snapshot, because the index has changed since snapshot {changed.DiffersFrom}");
     }
 
     private static string Describe(RestoreComparison.Result result)
@@ -86,6 +87,6 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
 
     public StageOutcome Preview(QuorumSettings settings) => StageOutcome.Planned(
         Name,
-        $"would restore one index under a name beginning with {RestoreComparison.Prefix} on {settings.ClusterName}, "
-            + "compare the copy with the original, and delete the copy");
+        $"would restore a sample of the data in {settings.ClusterName} to temporary indices ({RestoreComparison.Prefix}*), "
+            + "compare the copies with the originals, and delete the copies");
 }

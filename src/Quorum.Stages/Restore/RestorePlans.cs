@@ -41,7 +41,8 @@ internal sealed record RestorePlans(
         if (!State.NeedsConfirm || consent.Confirms(confirm)) return;
 
         throw new StageException(
-            $"Nothing was changed: the restore needs confirmation, because replacing {Words.List(First.Features)} could not be undone. "
+            $"Nothing was changed: the restore needs confirmation, because it would permanently replace "
+                + $"these parts of the cluster's state: {Words.List(First.Features)}. "
                 + "The cluster is red, so its current state cannot be saved first.",
             $"if you accept losing what the plan lists as \"gone\", confirm: {consent.Confirming}");
     }
@@ -51,10 +52,11 @@ internal sealed record RestorePlans(
     {
         var began = Durations.Day(First.Snapshot.Started);
         if (First.Request.Before is { } time)
-            yield return $"The last snapshot that ended before {Durations.Day(time)} may lack what was written after {began}.";
+            yield return $"The restore uses the last snapshot that ended before {Durations.Day(time)}. "
+                + $"That snapshot started at {began}, so it may lack later writes.";
         if (First.Request is not { IsWholeCluster: true, From: not null }) yield break;
 
-        yield return $"Not restored: data written after {began}; passwords, API keys, and users that are not declared in cluster/;";
+        yield return $"Not restored: data written after {began}; passwords; API keys; users that are not declared in cluster/;";
         yield return "the old cluster's CA and address; secure settings; Kibana's encryption keys; the nodes' logs and metrics.";
     }
 

@@ -214,7 +214,7 @@ internal sealed class RestoreSession
         var health = await Client.HealthAsync(Cancellation);
         if (health.Status == HealthStatus.Red)
         {
-            Warn("the cluster was red, so no snapshot of the replaced state was taken");
+            Warn("the cluster was red, so its state from before the restore could not be saved in a snapshot");
             return null;
         }
 

@@ -40,7 +40,7 @@ internal sealed class StateRestore(RestoreSession session)
         var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
         var changes = $"all changes to {Words.List(plan.Features)} since the snapshot";
         lines.Add(isKept
-            ? $"  gone    after the restore: {changes}; they are saved first in snapshot quorum-{RestoreSelection.Undo}-…"
+            ? $"  gone    from the cluster: {changes}; a copy is saved first in snapshot quorum-{RestoreSelection.Undo}-…"
             : $"  gone    permanently: {changes}; they cannot be saved first, because the cluster is red");
 
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
@@ -86,8 +86,10 @@ internal sealed class StateRestore(RestoreSession session)
     }
 
     private string KibanasKeys =>
-        "Kibana can read the restored connectors, rules and reports only with the other cluster's encryption keys. "
-        + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/ first. "
+        "Kibana can read the restored connectors, rules and reports only with the encryption keys "
+        + "of the cluster that took the snapshot. "
+        + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/, "
+        + "unless you have already done so. "
         + "If the keys are lost, enter the connectors' secrets again, and switch each rule off and on";
 
     private bool LacksKibanasKeys(RestorePlan plan) =>
@@ -161,8 +163,8 @@ internal sealed class StateRestore(RestoreSession session)
         catch (StageException unusable)
         {
             session.Warn(
-                $"{unusable.Message} The restore may have replaced this repository's snapshot policies; "
-                    + $"to set them again, run {Advice.Snapshot}");
+                $"{unusable.Message} The restore may have replaced this repository's snapshot policies, "
+                    + $"and Quorum could not set them again. When the repository works, run {Advice.Snapshot}");
         }
     }
 

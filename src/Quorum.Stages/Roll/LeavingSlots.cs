@@ -133,7 +133,7 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     private Task<bool> HasFormedAsync(CancellationToken cancellation) => AwsFailures.Explain(
-        "The cluster's state could not be read", "ssm:GetParameter",
+        "The SSM parameter that records whether the cluster has formed could not be read", "ssm:GetParameter",
         async () => await context.Store.ReadBootstrappedAsync(cancellation) is not null);
 
     private Task<bool> AnyRunsAsync(IReadOnlyList<string> slots, CancellationToken cancellation) => AwsFailures.Explain(

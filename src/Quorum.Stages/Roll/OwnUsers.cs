@@ -55,7 +55,7 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
     {
         if (_result is not null) return outcome.With(Fact, _result);
 
-        const string undone = "Quorum's users and roles are not checked";
+        const string undone = "Quorum's users and roles could not be checked or updated";
         var changed = await StepFailedException.OnFailureAsync(undone, EnsureAsync(cancellation));
         return changed is { Count: > 0 } ? outcome.With(Fact, DescribeChanges(changed)) : outcome;
     }

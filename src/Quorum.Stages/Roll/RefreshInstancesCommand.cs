@@ -116,8 +116,8 @@ internal sealed record RefreshInstancesCommand(string? SlotToRefresh = null) : C
         if (unclear.IsEmpty) return [.. slots.AsEnumerable().Select(slot => seen.OnlyOf(slot)!.Id)];
 
         throw new StageException(
-            $"Nothing was changed: {all.Slots[unclear.First].Name} does not have exactly one instance that its Auto Scaling group started, "
-                + "so Quorum cannot tell which instance to replace.",
+            $"Nothing was changed: Quorum cannot tell which instance of {all.Slots[unclear.First].Name} to replace. "
+                + "The slot has no instance, several instances, or an instance that its Auto Scaling group did not start.",
             Advice.Status);
     }
 

@@ -96,14 +96,14 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         }
 
         if (_steps.Exists(ClearsReshaping))
-            return StageOutcome.Changed(stage, "cleared the temporary exclusions left by an interrupted change of slots", facts);
+            return StageOutcome.Changed(stage, "cleared the node exclusions left by an interrupted change of slots", facts);
 
         if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
             return StageOutcome.Changed(stage, "cleared the temporary settings left by an interrupted roll", facts);
 
         var summary = goal.Refreshes
             ? "every instance already has its launch template's newest version"
-            : "every slot already runs its revision";
+            : "every slot already runs the intended task definition";
         return StageOutcome.Unchanged(stage, summary, facts);
     }
 

@@ -111,7 +111,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
         throw new StageException(
             $"The roll finished, but its write proof failed: {proved}",
-            $"the indices with the test writes are kept: compare their shard copies before you do anything else, then run {Advice.Status}");
+            $"before you change anything, compare the shard copies of the test indices, which Quorum has kept, then run {Advice.Status}");
     }
 
     private string WhyTurnedOff()
@@ -119,7 +119,8 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (context.Settings.WriteProof is false) return "WriteProof is false";
 
         var file = ParameterFile.For(context.Settings.Profile);
-        return $"WriteProbe is false; to check rolls for lost writes, add \"WriteProof\": \"true\" to {file}";
+        return $"WriteProbe is false, which by default turns WriteProof off too; "
+            + $"to check rolls for lost writes, add \"WriteProof\": \"true\" to {file}";
     }
 
     private async Task<WriterProof> StartWritersAsync(ProofOptions options, CancellationToken cancellation)

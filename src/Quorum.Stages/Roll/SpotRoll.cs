@@ -28,8 +28,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
         if (movable.Count < onSpot?.Count)
             outcome = outcome.Advising(
-                "a slot stays on Spot: moving it to On-Demand would also change its instance type, which is not allowed while a rollback "
-                    + "is in effect; revert the change of instance type");
+                "a slot stays on Spot: moving it to On-Demand would also apply the profile's new instance type, which is not allowed "
+                    + "while a rollback is in effect; to move the slot, set its previous type in the profile and deploy");
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);

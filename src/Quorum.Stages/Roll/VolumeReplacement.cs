@@ -43,7 +43,7 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
 
         var summary = $"removed {Words.List(volumes)} from {Slot}; the volume is kept with the tag {ReplacedVolumes.Tag}";
         return StageOutcome.Changed(stage, summary).Advising(next)
-            .Advising("the old volume is billed until you delete it in the EC2 console");
+            .Advising("the old volume is billed until you delete it in the EC2 console; keep it until you know that no data is missing");
     });
 
     private string Failure => $"The volume could not be removed from slot {Slot}";

@@ -47,8 +47,9 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
     public async Task RunAsync(
         string clusterName, string slot, string instance, string revision, CancellationToken cancellation)
     {
+        Remedy checkSlot = $"check the slot with {Advice.Status}";
         var own = await _cluster.DefinitionAsync(revision, cancellation);
-        if (own is null) throw Failed($"task definition {revision} does not exist any more");
+        if (own is null) throw Failed($"task definition {revision} does not exist any more", checkSlot);
 
         var wanted = WipeDefinition(clusterName, slot, own);
         var wipe = await new TaskDefinitions(ecs, _cluster).RegisterAsync(wanted, cancellation);
@@ -60,12 +61,14 @@ internal sealed class VolumeWipe(IAmazonECS ecs, string cluster, IClock clock)
         var tasks = new InstanceTasks(ecs, cluster, clock) { What = $"the volume of {slot} to be emptied" };
         var ends = await tasks.RunAsync(wipe, targets, Limit, cancellation);
 
-        if (ends is not [var end]) throw Failed($"instance {instance} is gone");
-        if (end.End != InstanceTaskEnd.Done) throw Failed(end.Reason);
+        if (ends is not [var end]) throw Failed($"instance {instance} is gone", $"when the slot has a new instance: {Advice.Again}");
+        if (end.End != InstanceTaskEnd.Done)
+            throw Failed(
+                end.Reason,
+                $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Again}");
 
-        StageException Failed(string why) => new(
-            $"The volume of {slot} could not be emptied: {why}. The slot stays stopped.",
-            $"check that the slot's own volume is attached to {instance} and that no container uses it, then {Advice.Again}");
+        StageException Failed(string why, Remedy remedy) =>
+            new($"The volume of {slot} could not be emptied: {why}. The slot stays stopped.", remedy);
     }
 
     private RegisterTaskDefinitionRequest WipeDefinition(string clusterName, string slot, TaskDefinition own)

@@ -39,7 +39,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     {
         var cluster = await run.ClusterAsync();
         if (run.Work.Resumed is not null && cluster.PresentGoal.IndexOf(SlotToWipe!) < 0)
-            return StageOutcome.Unchanged(Name, $"{SlotToWipe} has been removed since the interrupted run");
+            return StageOutcome.Unchanged(Name, $"nothing to wipe: {SlotToWipe} was removed after an earlier WipeSlot was interrupted");
 
         if (NewVolume) return await Replacement(run, cluster).RunAsync(Name);
 
@@ -55,11 +55,12 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var configured = run.Settings.ElasticsearchVersion;
         Remedy remedy = $"if a roll has halted, resume it with {Advice.Deploy}";
         if (version != configured)
-            remedy = $"the next Deploy retries version {configured}: fix the cause of the failure first, or configure version {version}";
+            remedy = $"the next Deploy retries version {configured}: if that version failed on this slot, fix the cause first, "
+                + $"or configure version {version}";
 
         var summary = isEmptied
             ? $"{SlotToWipe} was emptied and has joined with Elasticsearch {version}; the cluster is green"
-            : $"{SlotToWipe} has joined the cluster since the interrupted run, so this run did not wipe it";
+            : $"{SlotToWipe} has joined the cluster since an earlier WipeSlot was interrupted, so this run did not wipe it";
         return outcome with { Summary = summary, Next = remedy };
     }
 

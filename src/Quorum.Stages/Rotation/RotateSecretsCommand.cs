@@ -85,11 +85,11 @@ internal sealed record RotateSecretsCommand : Command
             RotationStep.Certificates => $"resume: finish the roll to install new certificates, {lastRoll}",
             _ => $"resume: finish the {lastRoll}",
         };
-        var users = $"{LoginReader.Superuser} and {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
+        var users = $"{LoginReader.Superuser} and to users with the roles {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
         var passwords = RotationGoal.ResumesAfterClientRestart(state, run.Settings.ClientsRestarted)
             ? "keep the passwords that this rotation has already set"
             : $"give new passwords to {users}";
-        var summary = $"would {passwords}; would {certificates}; would delete the previous users";
+        var summary = $"would {passwords}; would {certificates}; would delete Quorum's own users that have the old passwords";
         return StageOutcome.Planned(Name, summary);
     }
 
@@ -123,7 +123,8 @@ internal sealed record RotateSecretsCommand : Command
     {
         await RetireAsync(run, cluster, users);
         return WithOtherClients(StageOutcome
-            .Changed(Name, "finished the interrupted rotation: all secrets were already rotated, and the previous users are now deleted")
+            .Changed(Name, "finished the interrupted rotation: all secrets were already rotated, "
+                + "and Quorum's own users with the old passwords are now deleted")
             .Warn("this run created no new secret; if a secret has leaked since the interrupted run, rotate once more"), run);
     }
 
@@ -133,7 +134,7 @@ internal sealed record RotateSecretsCommand : Command
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"restart the applications, if any, that have a copy of the previous CA (SSM parameter ca-certificate)");
+        : outcome.Advising($"restart the applications, if any, that use the previous CA; the new CA is in SSM parameter ca-certificate");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
@@ -171,7 +172,7 @@ internal sealed record RotateSecretsCommand : Command
         Name,
         $"new passwords for {rotated}; new certificates valid until {until:yyyy-MM-dd}",
         ("Passwords", rotated),
-        ("Rescue login", "new, on every node"),
+        ("Rescue login", "the emergency superuser has a new password on every node"),
         ("Certificates", $"issued by a new CA, valid until {until:yyyy-MM-dd}"),
         ("Former CA", "no node trusts it"),
         ("Rolls", "trust both CAs, new certificates, trust only the new CA"));

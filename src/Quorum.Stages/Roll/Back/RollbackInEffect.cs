@@ -48,7 +48,8 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     }
 
     private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected
-        ? $"{deployed.StandingRollback}. Rolled back, but still in this checkout: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
+        ? $"{deployed.StandingRollback}. This checkout still contains these rolled-back changes: "
+            + $"{Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
             + $"To deploy these changes after all: {next.Overruling}"
         : $"{deployed.StandingRollback}. Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
             + $"To deploy this checkout to the nodes anyway: {next.Overruling}";

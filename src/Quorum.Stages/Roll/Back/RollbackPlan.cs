@@ -12,7 +12,7 @@ namespace Quorum.Roll.Back;
 /// <summary>Determines the task definition revision that each slot is rolled back to.</summary>
 internal sealed class RollbackPlan
 {
-    private const string DeployItAgain = "deploy the version or configuration that you want back";
+    private const string DeployItAgain = "deploy the configuration that you want back, without downgrading Elasticsearch";
 
     public required InfraOutputs Infra { get; init; }
 
@@ -112,7 +112,7 @@ internal sealed class RollbackPlan
             $"Quorum cannot roll back to task definition {previous.Definition.Family}:{previous.Definition.Revision}: "
                 + "it ran with certificates that have been rotated since "
                 + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
-            $"{DeployItAgain}: a deployment uses the current certificates");
+            $"{DeployItAgain}; a deployment uses the current certificates");
     }
 
     private static void RequireSameRoles(SlotOutputs slot, Revision previous, Revision present)
@@ -145,7 +145,8 @@ internal sealed class RollbackPlan
         throw new StageException(
             $"The rollback was refused. {slot.Name} ran Elasticsearch {previous} before and runs {present} now: "
                 + "an older version cannot use its data path",
-            $"deploy a fixed newer version; or, to downgrade only the slots that failed to start, run "
-                + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}: a node whose data is too new will not start");
+            $"deploy a fixed newer version; or, to downgrade only the slots that failed to start "
+                + $"(a node whose data is already too new will still not start), run "
+                + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}");
     }
 }

@@ -28,7 +28,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     [
         .. plan.ChangedSecrets.Keys.Select(
             name => $"the secure setting {name} keeps its current value, in case the previous value was replaced after a leak"),
-        .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} is removed from the nodes until you store it again"),
+        .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} was added by the rolled-back deployment, "
+            + "so it is removed from the nodes until you store it again"),
         .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and the rollback does not restore it"),
     ];
 

@@ -129,7 +129,7 @@ public sealed record TriedRequests(int Answered, int Failed, string? FirstFailur
     public override string ToString()
     {
         var first = Failed > 0 ? $" (first: {FirstFailure})" : "";
-        var stored = Conflicts > 0 ? $"; {Conflicts} of them got 409 because the document was already stored" : "";
+        var stored = Conflicts > 0 ? $"; {Conflicts} of the failed requests got 409 because the document was already stored" : "";
         return $", {Failed} of {Answered + Failed} requests through the load balancer failed{first}{stored}";
     }
 }

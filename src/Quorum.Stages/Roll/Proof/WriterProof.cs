@@ -149,7 +149,8 @@ public sealed partial class WriterProof : IAsyncDisposable
             {
                 if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation))
                     throw new StageException(
-                        $"{index} was not green within {_options.GreenWithin.TotalSeconds:0} s, so its copies cannot be compared.",
+                        $"The test index {index} was not green within {_options.GreenWithin.TotalSeconds:0} s, "
+                            + "so Quorum cannot check its shard copies for lost writes.",
                         "the index is kept; to see the cause, request GET /_cluster/allocation/explain");
                 var entries = _writers.SelectMany(writer => writer.Entries).Where(entry => entry.Index == index).ToList();
                 var read = await EveryCopy.ReadAsync(_client, index, [.. entries.Select(entry => entry.Id)], cancellation);
@@ -161,7 +162,7 @@ public sealed partial class WriterProof : IAsyncDisposable
         {
             throw new StageException(
                 $"The write proof's documents could not be read back: {e.Message}",
-                $"The indices {string.Join(", ", _indices)} are kept; read them when the cluster responds again",
+                $"the test indices {string.Join(", ", _indices)} are kept; read them when the cluster responds again",
                 e);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -196,7 +197,7 @@ public sealed partial class WriterProof : IAsyncDisposable
             else if (have.Count > 0 && have.Count < copies.Count)
                 disagreements.Add($"{name} is on {Names(have)} but not on {Names(copies.Except(have))}");
             else if (have.Any(copy => !JsonNode.DeepEquals(JsonNode.Parse(copy.Content[entry.Id]), JsonNode.Parse(entry.Source))))
-                disagreements.Add($"{name} differs from what was written on {Names(have)}");
+                disagreements.Add($"{name} differs from the document that was sent, on at least one of {Names(have)}");
         }
 
         static string Names(IEnumerable<EveryCopy.CopyContent> copies) => string.Join(", ", copies.Select(copy => copy.NodeName));
