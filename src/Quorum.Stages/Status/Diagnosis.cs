@@ -75,7 +75,8 @@ internal static class Diagnosis
         if (seen.Partial.Contains("security_exception", StringComparison.Ordinal))
         {
             var refused = "some nodes refuse the login, which happens while the security index is unavailable";
-            Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use the nodes' rescue login, and run {Advice.Status}";
+            Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use its rescue login "
+                + $"(a file realm user that works without that index), and run {Advice.Status}";
             return new("login-refused", refused, seen.Partial, remedy, "red");
         }
 
@@ -89,7 +90,7 @@ internal static class Diagnosis
         if (seen.FormedAs is not null || strangers.Count == 0) return null;
 
         var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
-        var why = "the masters have formed a new cluster on empty volumes, and the new cluster cannot use the old data";
+        var why = "the masters have formed a new cluster on empty volumes, and the new cluster cannot use the data on the old volumes";
         return new("earlier-cluster", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
     }
 
@@ -186,7 +187,8 @@ internal static class Diagnosis
         if (seen.Uuid is not null) return null;
 
         Remedy remedy =
-            $"check whether the nodes find each other with {Advice.Logs}; if they do, the problem is that this machine cannot reach them";
+            $"to see whether the nodes have elected a master, run {Advice.Logs}; "
+            + $"if they have, check the connection from this machine to the nodes";
         return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
     }
 
@@ -291,7 +293,7 @@ internal static class Diagnosis
     {
         if (seen.Rotation is null) return null;
 
-        var why = "until the rotation finishes, nodes may still trust the previous CA";
+        var why = "until the rotation of the secrets finishes, nodes may still trust the previous CA";
         return new("rotating", "a rotation is not finished", why, ToFinishRotation(seen), CertificatePage);
     }
 

@@ -27,7 +27,7 @@ internal static class LostData
         if (lost.Count == 0) return null;
 
         var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);
-        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, perhaps on an empty volume";
+        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so it may have lost its volume and started empty";
         var outdated = lost.SelectMany(index => index.Outdated).ToList();
         var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, Shown)})";
 

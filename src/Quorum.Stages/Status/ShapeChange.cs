@@ -18,7 +18,7 @@ namespace Quorum.Status;
 internal sealed class ShapeChange(StageContext context, ProvisionedCluster cluster)
 {
     public static Remedy FinishIt =>
-        $"to finish the change, run {Advice.Deploy}; to undo the change instead, revert the slot settings before you deploy";
+        $"to finish changing the slots, run {Advice.Deploy}; to undo the change instead, revert the slot settings before you deploy";
 
     public const string Unfit = "Nothing was changed, because the cluster cannot switch to the slots and roles in the settings";
 
@@ -85,9 +85,9 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         (string Slots, string What)[] parts =
         [
             (Words.List(leaving[false]), "leave"),
-            (Words.List(leaving[true]), "stay, because the settings were reverted"),
+            (Words.List(leaving[true]), "stay in the cluster, because the removal was reverted in the settings"),
             (Words.List(changingRoles[false]), "change roles"),
-            (Words.List(changingRoles[true]), "keep the current roles, because the settings were reverted"),
+            (Words.List(changingRoles[true]), "keep the current roles, because the role change was reverted in the settings"),
         ];
         var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
         var text = string.Join("; ", phrases);

@@ -95,7 +95,7 @@ internal static class SlotLinks
     {
         var isZoneDown = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
         if (!isZoneDown || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
-        if (!infra.Zones.Contains(slot.Zone)) return $"to move the cluster to the declared zones, run {Advice.Deploy}";
+        if (!infra.Zones.Contains(slot.Zone)) return $"to move the cluster to the zones in your settings, run {Advice.Deploy}";
 
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
         var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
@@ -108,7 +108,8 @@ internal static class SlotLinks
         Refresh(slots), Page);
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
-        "no-volume", $"no volume for {Names(slots)}", "no volume has the slot's tag: the volume was deleted, or its tag was removed",
+        "no-volume", $"no volume for {Names(slots)}",
+        "no volume has the slot's tag: the volume was deleted, or its tag was removed; a replacement volume starts empty",
         Advice.ProvisionInfra, Page);
 
     private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms seen)
@@ -117,7 +118,8 @@ internal static class SlotLinks
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
             + $"{volumes[0]} is the oldest";
         var untag = Aws($"delete-tags --resources {string.Join(' ', volumes.Skip(1))} --tags Key=quorum:slot", seen);
-        Remedy remedy = $"to keep the oldest volume, run this as an administrator: {untag}; then run {Advice.Status}";
+        Remedy remedy = $"to keep the oldest volume, run this as an administrator: {untag}; then run {Advice.Status}\n"
+            + $"to use a restored volume instead, see {Advice.Docs("stack")}";
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
 
@@ -129,7 +131,7 @@ internal static class SlotLinks
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");
         Remedy remedy = $"{first}run this as an administrator: {detach}; then run {Advice.Status}\n"
-            + $"if the volume stays attached: {NewVolume(slot)}";
+            + $"if the volume stays attached, give the slot a new, empty volume: {NewVolume(slot)}";
         var why = $"{volume.Id} is attached to {volume.Holder}, {holder}";
         return new("volume-held", $"{slot.Name} cannot attach its volume", why, remedy, Page);
     }
@@ -138,7 +140,7 @@ internal static class SlotLinks
     {
         var machine = slot.Machine!;
         var why = machine.Volumes[0].IsImpaired ? $"EBS reports {machine.Volumes[0].Id} as impaired" : machine.BootFailure!;
-        Remedy remedy = $"to give the slot a new volume without deleting the old one, run {NewVolume(slot)}";
+        Remedy remedy = $"to give the slot a new, empty volume without deleting the old one, run {NewVolume(slot)}";
         return new(VolumeDamaged, $"{slot.Name} cannot use its volume", why, remedy, Page);
     }
 
@@ -149,7 +151,8 @@ internal static class SlotLinks
         {
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
                 $"correct bootCommands in {seen.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
-            _ when why.Contains("Route 53", StringComparison.Ordinal) => $"the instance retries until Route 53 responds: {WaitAndCheck}",
+            _ when why.Contains("Route 53", StringComparison.Ordinal) =>
+                $"the instance keeps trying to write its DNS record: {WaitAndCheck}",
             _ => (Remedy)Refresh(slots),
         };
         return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);

@@ -102,8 +102,8 @@ public static class StatusView
         if (status.Move is { } move)
         {
             // An arrow marks a recommended next step. The commands that abandon the migration are optional, so they get no arrow.
-            lines.Add($"move under way: {move}; writes are refused until the last round of copying has finished");
-            lines.Add($"  to abandon the move: {OpenMove.Deleting([])}");
+            lines.Add($"move under way: {move}; in this cluster, these indices refuse writes until the migration has finished");
+            lines.Add($"  to abandon the migration and delete the copied indices: {OpenMove.Deleting([])}");
             lines.Add($"  to use the data copied so far: {OpenMove.Keeping([])}");
         }
 

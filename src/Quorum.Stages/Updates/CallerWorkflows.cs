@@ -129,7 +129,8 @@ internal sealed partial class CallerWorkflows
         {
             Warnings.Add(
                 $"GitHub does not run {file}, because it is in a subfolder. "
-                    + $"It was not moved, because {RootWorkflowsFolder} already has a similar workflow. Delete or move the unused file.");
+                    + $"It was not moved, because {RootWorkflowsFolder} already has a similar workflow. "
+                    + "Delete the file in the subfolder, or move it yourself.");
             return null;
         }
 
@@ -192,7 +193,8 @@ internal sealed partial class CallerWorkflows
         if (!isSameRepository || !namesCommit)
         {
             Warnings.Add($"the workflows still call {repository} at {commit}. "
-                + $"The installed Quorum packages expect {source.Repository} at commit {source.Commit}.");
+                + $"The installed Quorum packages expect {source.Repository} at commit {source.Commit}. "
+                + "Check the workflows' 'uses:' lines, and update them if necessary.");
             return text;
         }
 
@@ -242,8 +244,9 @@ internal sealed partial class CallerWorkflows
     }
 
     private static string WaitingWarning(string path) =>
-        $"Quorum's changes were not applied to {path}, because the workflows that it calls may not support them. "
-        + $"Once the file calls this version's workflows, replace it with {path}{TextMerge.Suffix} and delete the {TextMerge.Suffix} file.";
+        $"Quorum's changes were not applied to {path}, because it may call an incompatible version of Quorum's workflows. "
+        + $"To update the file, replace it with {path}{TextMerge.Suffix}, and resolve any conflict markers. "
+        + $"Then point its 'uses:' lines to the installed version of Quorum, and delete the {TextMerge.Suffix} file.";
 
     /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
     private string AsWritten(string file, string template, Call call)

@@ -69,7 +69,7 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
     {
         var byName = secrets.GroupBy(each => NameOf(each.Secret.ValueFrom)).OrderBy(group => group.Key, StringComparer.Ordinal).ToList();
         if (byName.Find(group => group.Key.Contains(":secretsmanager:", StringComparison.Ordinal)) is { } other)
-            return new Failed($"{other.Key}: Quorum keeps secrets in SSM parameters, and does not read Secrets Manager");
+            return new Failed($"{other.Key} is in Secrets Manager, which Quorum does not read; store the secret in an SSM parameter");
         var found = new Dictionary<string, Parameter>(StringComparer.Ordinal);
         foreach (var names in byName.Select(group => group.Key).Chunk(NamesPerCall))
         {

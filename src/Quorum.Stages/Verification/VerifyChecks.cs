@@ -39,7 +39,8 @@ public static class VerifyChecks
             $"To set the role's trust policy, run {Advice.ProvisionInfra}; whoever runs Verify needs sts:AssumeRole on the role",
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),
         new("image", Role,
-            $"Run {Advice.To("BuildImage PushToEcr")}; for another architecture, set ImagePlatform (linux/amd64+linux/arm64 builds both)",
+            "Check that ImagePlatform matches the slots' architecture (linux/amd64+linux/arm64 builds both). "
+                + $"To build and push the image, run {Advice.To("BuildImage PushToEcr")}",
             facts => facts.Image.Judge(image => facts.Platform.Split('+').All(image.Platforms.Contains)
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
                 : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, but the slots run {facts.Platform}"))),
@@ -61,8 +62,9 @@ public static class VerifyChecks
             $"A task that cannot create its log stream does not start. To recreate the log group, run {Advice.ProvisionInfra}",
             facts => facts.LogStream.Judge(stream => Pass($"wrote to {stream}"))),
         new("slots-registered", Slots,
-            "Read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on the slot's instance (Session Manager), or terminate the "
-                + $"instance so that Auto Scaling replaces it. To deregister dead instances, run {Advice.ProvisionInfra}",
+            "If a slot is not registered, read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on its instance "
+                + "(Session Manager), or replace the instance with the RefreshInstances target and --slot-to-refresh. "
+                + $"If a slot is registered twice, deregister the dead instance: {Advice.ProvisionInfra}",
             facts => facts.ContainerInstances.Judge(instances => Of(
                 [
                     .. facts.Slots.Select(slot => slot.Name).Except(instances.Select(instance => instance.Slot))
@@ -82,7 +84,8 @@ public static class VerifyChecks
                 ],
                 "all connected"))),
         new("agents-recent", Slots,
-            "A newer ECS-optimised AMI includes a newer agent; replace the slots' instances one by one while the cluster is green",
+            "A newer ECS-optimised AMI includes a newer agent. Deploy a newer AMI. "
+                + $"To replace the instances in a rolling restart, run {Advice.RefreshInstances}",
             facts => facts.ContainerInstances.Judge(Agents)),
         new("capacity", Slots,
             "Another task is using the instance, or the slot's task has grown. Stop the other task, or choose a larger SlotInstanceType",
@@ -99,7 +102,8 @@ public static class VerifyChecks
                     ],
                     "each slot has room for its task"))),
         new("instance-profiles", Slots,
-            $"Run {Advice.ProvisionInfra}, then replace the instance of each listed slot",
+            $"Run {Advice.ProvisionInfra}, then replace the instance of each listed slot "
+                + $"with the RefreshInstances target and --slot-to-refresh",
             facts => facts.Machines.Judge(machines => Of(
                 [
                     .. Missing(facts, machines).Select(slot => $"{slot.Name} has no running instance"),
@@ -112,8 +116,8 @@ public static class VerifyChecks
                 ],
                 $"{machines.Count} instances with {string.Join(", ", machines.Select(machine => machine.Profile).Distinct())}"))),
         new("data-volumes", Slots,
-            "A slot needs exactly one volume with its tag in its zone. Check for a duplicate volume or a missing tag before you delete "
-                + $"anything, then run {Advice.ProvisionInfra}",
+            "Each slot needs exactly one volume, which must be encrypted, be in the slot's zone and have the slot's quorum:slot tag. "
+                + $"Check for a duplicate volume or a missing tag before you delete anything, then run {Advice.ProvisionInfra}",
             facts => facts.Volumes.Judge(volumes => Of(
                 [.. facts.Slots.SelectMany(slot => WrongVolumes(slot, [.. volumes.Where(volume => volume.Slot == slot.Name)]))],
                 $"{volumes.Count} volumes, encrypted, each in its slot's zone"))),
@@ -133,9 +137,11 @@ public static class VerifyChecks
                 [.. rules.Dangers],
                 rules.Harmless == 0
                     ? "the security groups allow only the inbound traffic that the stack declares"
-                    : $"others have added {Words.Count(rules.Harmless, "rule")}, none open to the internet or on the transport port"))),
+                    : $"others have added {Words.Count(rules.Harmless, "rule")} to the security groups, "
+                        + "but no added rule is open to the internet or on the transport port"))),
         new("bastion", Network,
-            "Terminate the bastion if it hangs, and Auto Scaling will replace it. "
+            "If the bastion hangs, terminate it, and Auto Scaling will replace it (do not terminate a slot's instance). "
+                + "If no bastion runs, check its Auto Scaling group. "
                 + "The Connect target and ClusterAccess = ssm need the bastion",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch
             {
@@ -157,7 +163,7 @@ public static class VerifyChecks
             $"Choose a version that the running version can be upgraded to ({Advice.Docs("upgrading")})",
             facts => facts.Upgrade.Judge(Pass)),
         new("snapshot-repository", Cluster,
-            "To find the node that cannot reach the repository, send POST /_snapshot/<repository>/_verify; on AWS, the task role needs "
+            "Every node must be able to reach the repository. On AWS, check that the task role has "
                 + $"read and write access to the bucket ({Advice.Docs("security")})",
             facts => facts.Repositories.Judge(repositories => repositories.Count == 0
                 ? Skip("no snapshot repository is registered")

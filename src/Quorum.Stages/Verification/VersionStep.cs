@@ -26,7 +26,7 @@ internal sealed record VersionStep(QuorumSettings Settings, IReadOnlyList<string
         if (isSkipped || Running is not [var kept] || kept == Wanted) return;
 
         throw new StageException(
-            $"The upgrade was refused. The kept volumes have the data of Elasticsearch {kept}. "
+            $"The upgrade was refused. The volumes that Destroy kept have the data of Elasticsearch {kept}. "
                 + $"Version {Wanted} would upgrade that data, "
                 + "and no snapshot can be taken first because no node is running.",
             $"start the cluster with its previous version: {Advice.Again.With("--elasticsearch-version", kept)}; then deploy {Wanted}\n"

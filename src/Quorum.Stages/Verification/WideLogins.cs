@@ -30,7 +30,8 @@ internal static class WideLogins
     }
 
     private static string WarningFor(string name) =>
-        $"{name} has the wide permissions of an earlier release. With a rollover, clone, split or shrink, it can take "
+        $"{name} has the wide permissions of an earlier Quorum release. "
+        + "With a rollover, clone, split or shrink, this application can take "
         + "another application's index name, and then read or block that application's writes";
 
     private static Remedy AdviceToNarrow(Account account)

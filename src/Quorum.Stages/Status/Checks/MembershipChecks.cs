@@ -12,18 +12,20 @@ internal static class MembershipChecks
     [
         new("cluster-answers",
             "If the connection is refused or the name does not resolve, set ClusterAccess to ssm when outside the VPC, and check the "
-                + $"bastion ({Advice.Verify}). A certificate error means that the nodes do not use the CA in "
-                + "the SSM parameter /quorum/<cluster>/ca-certificate, so "
-                + $"restore that parameter's earlier version. A 401 means that the password in SSM is wrong, so run {Advice.RotateSecrets}",
+                + $"bastion ({Advice.Verify}). For a certificate error, check whether the certificates have expired, and whether "
+                + "the SSM parameter /quorum/<cluster>/ca-certificate still holds the nodes' CA. "
+                + "A 401 can mean that no master is elected, or that the password in SSM is wrong. "
+                + $"To replace a wrong password, run {Advice.RotateSecrets}",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
-            "Start any node that does not respond. Stop any node that reports a different UUID, because it has formed its own cluster. "
+            "If a node has not joined, read its log. Start any node that does not respond. "
+                + "Stop any node that reports a different UUID, because it has formed its own cluster. "
                 + "If a name does not resolve, wait a minute and test again: each instance writes its DNS record when it boots. "
                 + $"See {Advice.Docs("slot-will-not-start")}",
             (seen, _) => OneUuid(seen.Roots)),
         new("expected-nodes",
-            $"Check the slot's ECS service events and its log stream, then run {Advice.Status}; a node that belongs to no slot must be "
-                + "stopped manually",
+            $"If a node belongs to no slot, stop that node manually. If a slot's node is missing, "
+                + $"check the slot's ECS service events and its log stream, then run {Advice.Status}",
             (seen, expected) => seen.Nodes.Judge(nodes => ExpectedNodes([.. nodes.Select(node => node.Name)], expected))),
         new("version",
             $"To update the slots that still run another version, run {Advice.RollService}; never start an older version on a data path "
