@@ -122,8 +122,8 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
         if (!name.Contains('-')) return null;
 
         var first = name.Split('-')[0];
-        return $"a name without a hyphen, e.g. {name.Replace('-', '_')}: "
-            + $"an application named {first} would have access to {first}-*, which includes the indices of {name}";
+        return $"a name without a hyphen, e.g. {name.Replace('-', '_')}. "
+            + $"With the hyphen, another application named {first} would have access to {first}-*, including the indices of {name}";
     }
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)

@@ -221,8 +221,9 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         {
             _warnings.Add(
                 $"an API key of {account} keeps its previous permissions, "
-                + "because Elasticsearch before 8.4 cannot change them: "
-                + $"to replace the key, use --login-action rotate and later --login-action retire; see {Advice.Docs("access")}");
+                + "because Elasticsearch before 8.4 cannot update API keys; "
+                + $"to replace the key, use --login-action rotate, restart the clients, and then use --login-action retire; "
+                + $"see {Advice.Docs("access")}");
         }
     }
 

@@ -244,8 +244,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
         if (hasNewKey)
             throw new StageException(
-                $"Nothing was retired, and the previous login still works: the new API key of {account} was only just created, "
-                    + "so its clients still use the previous key.",
+                $"The previous login of {account} was not deleted. This run had to create a new API key, "
+                    + "and the clients do not have that key yet.",
                 $"restart the clients that log in as {account}, then run {Advice.Again}");
 
         await Keys.AlignAsync(account, [.. users.Except([previous])], cancellation);

@@ -115,7 +115,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the new password of {login.User} ({login.PasswordParameter}): {e.Reason}",
-                "run the command again; the previous user stays in use until then");
+                "run the command again; until the rotation succeeds, the previous user and password stay in use");
         }
     }
 
@@ -137,10 +137,11 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                $"delete that parameter, then let Quorum set a new password through its rescue login: {Advice.ProvisionInfra}\n"
+                $"if the password is wrong, delete that SSM parameter, "
+                    + $"then let Quorum set a new password with its emergency superuser: {Advice.ProvisionInfra}\n"
                     + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite "
                     + $"--name {login.PasswordParameter} --value file://FILE; "
-                    + $"to get a valid password, log in to a node and run elasticsearch-reset-password");
+                    + $"if nobody knows the password, first log in to a node and run elasticsearch-reset-password");
         }
     }
 

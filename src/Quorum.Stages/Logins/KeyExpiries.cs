@@ -39,7 +39,7 @@ internal static class KeyExpiries
         var key = keys.MaxBy(each => (each.Creation, !each.Invalidated));
         if (key is null || !key.WorksAt(now))
         {
-            Remedy replace = $"{account.Command}, then restart the clients that use the key";
+            Remedy replace = $"run {account.Command}, then restart the clients that use the key";
             if (key is { Invalidated: false }) return new(Kind, what, key.Expires, replace) { ByDeploy = true };
 
             var why = key is null ? "it is missing from the cluster" : "it was invalidated";

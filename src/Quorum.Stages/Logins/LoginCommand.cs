@@ -20,7 +20,7 @@ internal abstract record LoginCommand : Command
     {
         AccountKind.Application => "use",
         AccountKind.Shipper => "append to",
-        AccountKind.Monitoring => "see the statistics of the cluster and of the indices",
+        AccountKind.Monitoring => "see the statistics of the cluster and of all indices that match",
         _ => "read",
     };
 
@@ -44,7 +44,7 @@ internal abstract record LoginCommand : Command
         { Key.IsWanted: false } =>
             $"would create or update the role, user and login of {request.Name}, and invalidate its API key",
         { Permissions: { } rights } =>
-            $"would create or update the login of {request.Name}, with the permissions \"{ApplicationRole.Word(rights)}\"",
+            $"would create or update the login of {request.Name}, with the permission level \"{ApplicationRole.Word(rights)}\"",
         { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the previous login working",
         { Action: LoginAction.Retire } => $"would delete the previous login of {request.Name}",
@@ -185,7 +185,7 @@ internal abstract record LoginCommand : Command
         };
         throw new StageException(
             $"A login named {name} exists already. It belongs to {owner}, so the {Name} command cannot use or change it.",
-            $"choose another name, or change that login with {Advice.To(present.Target)}");
+            $"choose another name, or list the existing logins with {Advice.To(present.Target)}");
     }
 
     private async Task<StageOutcome> CreateAsync(
@@ -228,12 +228,12 @@ internal abstract record LoginCommand : Command
     {
         var cancellation = run.Cancellation;
         if (present is null && Request.Action == LoginAction.Remove && run.Work.Resumed is not null)
-            return Outcome(changed: false, $"the interrupted run has removed {name} already");
+            return Outcome(changed: false, $"the login {name} was already removed by an earlier, interrupted run");
         if (present is null)
             throw new StageException($"{name} has no login.", $"to list the existing logins, run {Advice.To(Name)}");
         if (present.IsDisabled && Request.Action != LoginAction.Remove)
             throw new StageException(
-                $"The login {name} is disabled.", $"put it back into cluster/users.yml, then run {Advice.Deploy}");
+                $"The login {name} is disabled.", $"to enable it, declare it again in cluster/users.yml, then run {Advice.Deploy}");
 
         switch (Request.Action)
         {
@@ -241,7 +241,7 @@ internal abstract record LoginCommand : Command
                 return await RotateAsync(run, accounts, name);
             case LoginAction.Retire:
                 var hadPrevious = await accounts.RetireAsync(name, cancellation);
-                return Outcome(hadPrevious, $"only the current login of {name} works");
+                return Outcome(hadPrevious, $"{name} keeps its current login; any previous login no longer works");
             default:
                 await accounts.RemoveAsync(name, cancellation);
                 return Outcome(changed: true, $"{name} can no longer log in; no index was deleted");
@@ -266,7 +266,7 @@ internal abstract record LoginCommand : Command
 
             if (!await accounts.RotateAsync(name, run.Cancellation))
                 throw new StageException(
-                    $"The last rotation of {name} is not finished: clients may still use the previous login. No new rotation was started.",
+                    $"No new rotation was started. The last rotation of {name} is not finished: clients may still use the previous login.",
                     retire);
         }
 
@@ -292,7 +292,8 @@ internal abstract record LoginCommand : Command
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
         return outcome.Warn(
-            "the address shown belongs to a single node, and members of the clients security group cannot reach it: "
+            "the cluster has no load balancer, so the address shown is one node's address. "
+                + "The security group for clients gives no access to it: "
                 + "set \"loadBalancer\": true in InfraOptions");
     }
 

@@ -54,7 +54,7 @@ internal sealed class AliasPlan
         else if (WritesElsewhere(alias, there, here))
             Shortfalls.Add(
                 $"the alias {alias} has a different write index here than on the old cluster; "
-                    + "it is left unchanged, because an earlier move created it");
+                    + "this move leaves the alias unchanged, because it copies none of the alias's indices");
     }
 
     private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
@@ -85,7 +85,8 @@ internal sealed class AliasPlan
         if (absent.Count == 0) return;
 
         var refusal = writer is not null && absent.Contains(writer) && follows ? " and refuses writes" : "";
-        Shortfalls.Add($"the alias {alias} returns fewer documents here{refusal} until you also move {RestoreSelection.Listed(absent)}");
+        Shortfalls.Add($"the alias {alias} returns incomplete results{refusal} on this cluster "
+            + $"until you also move its remaining indices: {RestoreSelection.Listed(absent)}");
     }
 
     /// <summary>

@@ -48,7 +48,7 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
             if (await RefusalOfAsync(client.DefineAsync(path, gap.Mappings(), cancellation)) is { } why)
                 refused.Add(new(
                     gap.Copy.Name,
-                    $"its mappings have changed since the snapshot, and this cluster rejected the change: {why}",
+                    $"its mappings have changed on the old cluster since the snapshot, and this cluster rejected the change: {why}",
                     MoveProof.NewSnapshot));
         }
 

@@ -38,7 +38,8 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
         return outcome;
     }
 
-    private string Outlook(OpenMove move) => Deletes ? $"would delete {move}" : $"would give up the move and allow writes to {move}";
+    private string Outlook(OpenMove move) =>
+        Deletes ? $"would delete {move} from this cluster" : $"would give up the move and allow writes to {move}";
 
     private async Task<List<IndexSettings>> CopiesAsync()
     {
@@ -57,7 +58,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
 
         throw new MoveRefusedException(
             $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
-            $"keep that data with {OpenMove.Keeping(used)}, then run {Advice.Again}");
+            $"to keep that data and delete only the other copied indices, run {OpenMove.Keeping(used)}, then run {Advice.Again}");
 
         bool MayHaveWrites(IndexSettings copy)
         {
@@ -70,7 +71,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     private async Task<StageOutcome> DeleteAsync(OpenMove move)
     {
         foreach (var some in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(some, run.Cancellation);
-        return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)}");
+        return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)} from this cluster");
     }
 
     private async Task<StageOutcome> KeepAsync(OpenMove move, List<IndexSettings> copies)

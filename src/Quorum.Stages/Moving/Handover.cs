@@ -14,7 +14,8 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
         if (plan.Old is null)
         {
             if (!plan.TakesSnapshotsAliases)
-                warn("no aliases were restored, because they may conflict with this cluster's aliases; add them with POST /_aliases");
+                warn("no aliases were restored, because without --move-old-cluster Quorum cannot check them for conflicts "
+                    + "with this cluster's aliases; add the aliases that you need with POST /_aliases");
             return;
         }
 

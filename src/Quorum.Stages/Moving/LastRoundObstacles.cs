@@ -26,7 +26,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
         [
             .. Each(
                 unseen,
-                "the old cluster's login has no permission to see it",
+                "your login for the old cluster has no permission to see it",
                 "grant the login the index privileges view_index_metadata and monitor"),
             .. Each(
                 silent,
@@ -40,7 +40,8 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
             .. Each(
                 lastCopies,
                 "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
-                $"delete the copy too: {OpenMove.Deleting(lastCopies)}\nor keep it: {OpenMove.Keeping(lastCopies)}"),
+                $"if you no longer need the data, delete the copy too: {OpenMove.Deleting(lastCopies)}\n"
+                    + $"or keep it: {OpenMove.Keeping(lastCopies)}"),
             .. Disproved(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];

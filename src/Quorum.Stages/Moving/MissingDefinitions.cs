@@ -82,7 +82,8 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
-            Warnings.Add("cluster settings were not compared; the old cluster's login needs the privilege monitor");
+            Warnings.Add("cluster settings were not compared between the two clusters; "
+                + "your login for the old cluster needs the cluster privilege monitor");
             return [];
         }
     }
@@ -119,15 +120,15 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
         catch (ElasticsearchException e) when (e.Status is HttpStatusCode.Forbidden or HttpStatusCode.Unauthorized)
         {
-            Warnings.Add("synonym sets were not compared; if the old cluster runs Elasticsearch 8.10 or later, "
-                + "its login needs cluster:admin/synonyms*/get");
+            Warnings.Add("synonym sets were not compared between the two clusters; if the old cluster runs Elasticsearch 8.10 or later, "
+                + "your login there needs the privilege cluster:admin/synonyms*/get");
             return [];
         }
     }
 
     private string FixFor(Id id) => _written.Contains(id)
         ? $"copy artifacts/{Folder}/{id.Kind.Folder} into {ClusterFolder.Name}/"
-        : $"declare it in {ClusterFolder.Name}/{id.Kind.Folder}";
+        : $"add the missing definitions to {ClusterFolder.Name}/{id.Kind.Folder}";
 
     private static bool CanBeWritten(Definition definition)
     {

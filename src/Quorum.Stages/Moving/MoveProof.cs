@@ -46,7 +46,7 @@ internal static class MoveProof
             return new(
                 index,
                 "the old cluster lacks it, or has a different index of that name",
-                $"check the old cluster's address; {NewSnapshot}");
+                $"check the old cluster's address; if the address is correct, {NewSnapshot}");
 
         foreach (var (here, there) in primaries[index].Zip(old.Primaries[index]))
         {

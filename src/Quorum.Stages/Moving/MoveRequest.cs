@@ -25,7 +25,8 @@ internal sealed record MoveRequest(
         if (needsSource && SourcePlace.Parse(from ?? "") is null)
             problems.Add(new("MoveFrom", from ?? "", $"expected {SourcePlace.Expected}"));
         if (giveUp is not (null or OpenMove.Delete or OpenMove.Keep))
-            problems.Add(new("MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}: what to do with the copied indices"));
+            problems.Add(new(
+                "MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}, to choose what happens to the copied indices"));
         if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
 
         var included = Patterns("MoveIndices", indices ?? "*");
@@ -45,7 +46,10 @@ internal sealed record MoveRequest(
         // unchecked could lose writes: if the final snapshot is still in progress, this cluster sees only older snapshots.
         if (isLast && giveUp is null && snapshot is null && oldCluster is null)
             problems.Add(new(
-                "MoveLast", "true", "add --move-old-cluster, or set --move-snapshot to a snapshot taken after the writers stopped"));
+                "MoveLast",
+                "true",
+                "the last round must not miss any writes. Either add --move-old-cluster, so that Quorum can compare the clusters, "
+                    + "or set --move-snapshot to a snapshot taken after writes to the old cluster stopped"));
 
         if (problems.Count > 0) throw new InputException(problems);
         return new(from ?? "", included, excluded, snapshot, address, isLast) { GiveUp = giveUp };

@@ -48,14 +48,15 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         {
             await Moved.ReleaseAsync();
             var released = await ForApplicationsAsync(
-                "finished the interrupted last round; the indices it verified now accept writes, except those that were to stay read-only");
+                "finished the interrupted last round; the moved indices now accept writes, "
+                    + "except any that inherited a write block from the old cluster");
             return released.Warn("any writes that the old cluster received after the interrupted round were not copied");
         }
 
         await Moved.SettleAsync();
         var (plan, findings) = await PlanAsync(isPreview: false);
         var failed = await Moved.RestoreAsync(plan, run.Progress);
-        await RequireNoneAsync(plan, failed, "These indices could not be restored (the others were, and still refuse writes):");
+        await RequireNoneAsync(plan, failed, "Some indices could not be restored. Any restored indices stay read-only. These failed:");
 
         var origins = await client.RestoredShardsAsync(plan.Pending, run.Cancellation);
         var gaps = await GapsAsync(plan);
@@ -127,10 +128,11 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private async Task WarnOfCopiesAsync(MovePlan plan, List<IndexSettings> copies, MoveFindings findings)
     {
         var archived = Moved.Archived.Where(name => !findings.UnknownSettings.Any(told => name.EndsWith(told, StringComparison.Ordinal)));
-        foreach (var setting in archived) Warn($"the setting {setting} was removed, because this cluster's nodes do not support it");
+        foreach (var setting in archived)
+            Warn($"the setting {setting} was removed from the copied indices, because this cluster's nodes do not support it");
 
         var single = copies.Where(index => index["index.number_of_replicas"] == "0").Select(index => index.Name).ToList();
-        if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, and so has none here");
+        if (single.Count > 0) Warn($"{RestoreSelection.Listed(single)} had no replica on the old cluster, so none was added here");
         if (old is not null) return;
 
         await SurplusReplicas.RemoveAsync(client, plan.Site, copies, Warn, run.Cancellation);
@@ -158,8 +160,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
             $"for another round, take a new snapshot on the old cluster, then run {next}\n"
-                + $"the indices refuse writes until the last round; when a --dry-run finds no problem, "
-                + $"stop the writers of the old cluster, take a snapshot, then run {last}");
+                + $"to finish the move and make the copied indices writable: check that --dry-run finds no problem, "
+                + $"stop the writers of the old cluster, take a snapshot there, then run {last}");
     }
 
     private async Task<StageOutcome> FinishMoveAsync(
@@ -173,8 +175,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null)
-            Warn($"the old cluster was not compared with the moved indices, "
-                + $"so writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
+            Warn($"the old cluster was not compared with the moved indices, because --move-old-cluster is not set; "
+                + $"writes made after snapshot {plan.Snapshot.Snapshot} began may be missing");
 
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.

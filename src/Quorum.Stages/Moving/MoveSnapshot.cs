@@ -21,8 +21,9 @@ internal static class MoveSnapshot
         {
             var named = request.Snapshot is null ? "" : $" named {request.Snapshot}";
             var present = RestoreSelection.Listed(finished.Select(each => each.Snapshot));
+            var choices = finished.Any() ? $" Its finished snapshots, newest first: {present}." : "";
             throw new MoveRefusedException(
-                $"{request.From} has no finished snapshot{named}. Its finished snapshots, newest first: {present}.",
+                $"{request.From} has no finished snapshot{named}.{choices}",
                 $"check the folder, or wait until the old cluster has finished the snapshot, then run {Advice.Again}");
         }
 

@@ -13,12 +13,13 @@ internal sealed record Obstacle(string Index, string What, Remedy Remedy) : Prob
             + $"otherwise change the index on the old cluster";
 
     public static Remedy AddNodes =>
-        $"add matching nodes and run {Advice.Deploy}, or change the index setting on the old cluster and take a new snapshot";
+        $"add matching nodes and run {Advice.Deploy}, "
+            + $"or change the index's allocation settings on the old cluster and take a new snapshot";
 
     public static Remedy AddRoom => $"add nodes or larger volumes and run {Advice.Deploy}";
 
     public static Remedy Delete(string index, string api = "") =>
-        $"if you do not need its current data on this cluster, delete it so that the next round can replace it: "
+        $"if you do not need the data that this cluster has under that name, delete it before you run MoveIn again: "
             + $"{Superuser.Curl("DELETE", $"{api}/{Uri.EscapeDataString(index)}")}";
 
     /// <summary>Creates an obstacle from Elasticsearch's restore error, with a remedy that fits the error.</summary>

@@ -58,5 +58,6 @@ internal sealed class OldCluster(Uri address, Func<string, string?> variable, IC
 
     private StageException Unreadable(string why) => new(
         $"The old cluster at {address.Authority} cannot be read: {why}",
-        $"{OldLogin.Hint}; for a private CA, set {OldLogin.CaFile}\ncheck these variables and the address, then run {Advice.Again}");
+        $"check the address in --move-old-cluster; if access was denied, {OldLogin.Hint}; "
+            + $"for a private CA, set {OldLogin.CaFile}\nfix the cause, then run {Advice.Again}");
 }

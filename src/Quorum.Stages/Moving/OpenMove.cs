@@ -30,7 +30,7 @@ internal sealed record OpenMove(IReadOnlyList<string> Indices, DateTimeOffset As
     /// <inheritdoc cref="Deleting"/>
     public static Advice Keeping(IReadOnlyList<string> indices) => GivingUp(Keep, indices);
 
-    public override string ToString() => $"{RestoreSelection.Listed(Indices)} (the old cluster's data as of {Durations.Day(AsOf)})";
+    public override string ToString() => $"{RestoreSelection.Listed(Indices)} (copied from a snapshot taken {Durations.Day(AsOf)})";
 
     private static Advice GivingUp(string how, IReadOnlyList<string> indices)
     {

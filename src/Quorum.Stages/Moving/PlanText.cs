@@ -30,9 +30,9 @@ internal static class PlanText
             ("keep", plan.Indices.Except(pending), "no new documents"),
             ("delete", plan.Expired, "deleted on the old cluster"),
             ("skip", deleted.Except(plan.Expired), "deleted on the old cluster"),
-            ("missing", plan.NewerThanSnapshot, "newer than this snapshot; must be in the snapshot for the last round"),
+            ("missing", plan.NewerThanSnapshot, "created after this snapshot; must be included in the last round's snapshot"),
             ("skip", all.Where(name => IsUserData(name) && !plan.Request.Selects(name)), "not chosen"),
-            ("skip", all.Where(name => name.StartsWith('.')), "names that begin with a dot never move"),
+            ("skip", all.Where(name => name.StartsWith('.')), "indices whose names begin with a dot are never moved"),
         ];
         foreach (var (verb, names, why) in groups)
         {
@@ -43,8 +43,8 @@ internal static class PlanText
         if (plan.Old is not null) yield break;
 
         yield return "  Without --move-old-cluster, a missing plugin, word list, tier or node attribute is found only during the restore.";
-        yield return "  Without that option, write blocks are not copied, and cluster settings and boosts in mappings are not checked.";
-        yield return "  Without that option, the last round also restores every index again, which makes the pause in writes longer.";
+        yield return "  Also, index write blocks are not copied, and cluster settings and the mappings' boost values are not checked.";
+        yield return "  The last round also restores every index again, even if unchanged, so you must stop writes for longer.";
         if (!plan.TakesSnapshotsAliases)
             yield return $"  No aliases are restored, because they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
     }
@@ -87,10 +87,11 @@ internal static class PlanText
         foreach (var blocked in originals.Select(index => index.Name).Where(plan.IsBlocked).GroupBy(plan.StaysReadOnly))
         {
             yield return blocked.Key
-                ? $"these indices stay read-only, because they were read-only when first copied: {Words.List(blocked)}; "
-                    + "to allow writes, set index.blocks.write=null"
+                ? $"these indices stay read-only here, because they were read-only on the old cluster when first copied: "
+                    + $"{Words.List(blocked)}; "
+                    + "to allow writes, set index.blocks.write=null after the last round"
                 : $"these indices are read-only on the old cluster, but will accept writes here: {Words.List(blocked)}; "
-                    + "to block writes, set index.blocks.write=true";
+                    + "to block writes, set index.blocks.write=true after the last round";
         }
     }
 

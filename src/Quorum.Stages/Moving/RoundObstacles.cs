@@ -49,11 +49,14 @@ internal sealed class RoundObstacles(MovePlan plan)
     private Obstacle? WhyNotReplaced(string index)
     {
         if (!Site.Indices.TryGetValue(index, out var here))
-            return new(index, "an alias or a data stream has that name on this cluster", "remove the alias or data stream first");
+            return new(
+                index,
+                "an alias or a data stream has that name on this cluster",
+                "if you do not need the alias or data stream, remove it; removing a data stream deletes its data");
 
         var delete = Obstacle.Delete(index);
         if (plan.MarkOf(index) is not { } mark)
-            return new(index, "it already exists on this cluster, and is not part of an unfinished move from this source", delete);
+            return new(index, "it already exists on this cluster, and MoveIn overwrites only indices that the current move copied", delete);
 
         var writes = MoveMark.WritesOf(plan.Primaries[index]);
         if (mark.ShowsLaterWrites(writes))

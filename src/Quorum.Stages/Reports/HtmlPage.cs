@@ -17,7 +17,7 @@ internal sealed class HtmlPage
     private static readonly HashSet<string> OneLine = new(
         [
             "Result", "Stage", "Time", "Verdict", "Check", "Change", "Slot", "Zone", "From", "To", "Rule", "Client", "Health", "State",
-            "Version",
+            "Version", "Duration", "Start",
         ],
         StringComparer.Ordinal);
 

@@ -154,7 +154,7 @@ public static class HtmlReport
         if (roll.Waits.Count > 0)
             page.Table(
                 "What the roll waited for, and why",
-                ["Time", "Rule", "Reason", "From"],
+                ["Duration", "Rule", "Reason", "Start"],
                 roll.Waits.Select(wait =>
                     Row("", Durations.Text(wait.To - wait.From), wait.Rule, wait.Reason, Durations.Clock(wait.From))));
 
@@ -165,7 +165,8 @@ public static class HtmlReport
     {
         var (style, verdict) =
             proof.Proved ? ("good", "✓ nothing acknowledged was lost")
-            : proof.IsReadBack ? ("bad", "✗ the check for lost writes failed")
+            : proof.IsReadBack && proof.Lost.Count > 0 ? ("bad", "✗ acknowledged test writes were lost")
+            : proof.IsReadBack ? ("bad", "✗ the check for lost writes did not pass")
             : ("warn", "not verified: the run stopped before it could read the test writes back");
         page.Add($"<p class=\"{style}\"><b>{verdict}</b></p><p>{proof}</p>");
         if (proof.Lost.Count + proof.Disagreements.Count > 0)
@@ -188,7 +189,7 @@ public static class HtmlReport
         var which = (before, after) switch
         {
             (null, _) => "After the run",
-            (_, null) => "Before the run (the current state could not be read)",
+            (_, null) => "The state after the run could not be read. Before the run",
             _ => "Before → after the run",
         };
         var health = new[] { before, after }.OfType<ClusterStatus>().Select(status => status.Health.ToString().ToLowerInvariant());

@@ -72,7 +72,7 @@ internal sealed class TimelineSvg
     {
         var from = slot.Added is { } added ? X(added) : 0;
         var to = slot.Removed is { } removed ? X(removed) : 100;
-        Rect("serve", from, Math.Max(to - from, 0), 2, $"{slot.Name} is serving, except where another activity is shown");
+        Rect("serve", from, Math.Max(to - from, 0), 2, $"{slot.Name} is serving requests, except during the periods marked on this row");
     }
 
     /// <summary>Rows go from top to bottom, each with a name in the column and bars in the picture.</summary>
