@@ -47,7 +47,9 @@ public static class SnapshotChecksums
                 $"stop the writers and run again, or take a snapshot without checksums: {Advice.Snapshot}");
         }
 
-        var unconfirmed = deleted is [] ? "" : $"; deleted during the snapshot, so their checksums are unconfirmed: {Words.List(deleted)}";
+        var unconfirmed = deleted is []
+            ? ""
+            : $"; these indices were deleted during the snapshot, so their checksums are unconfirmed: {Words.List(deleted)}";
         return (taken, $"{noted.Count} of {counts.Count} indices{unconfirmed}");
 
         async Task<string?> ReadAsync(string index)

@@ -53,11 +53,11 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
         var canNote = reader is not null && (await reader.HealthAsync(run.Cancellation)).Status != HealthStatus.Red;
         var (taken, noted) = canNote
             ? await Quorum.Snapshots.SnapshotChecksums.TakeAsync(snapshots, reader!, run.Progress, run.Cancellation)
-            : (await TakeOrAdoptAsync(snapshots, run), "no index, because the cluster was red");
+            : (await TakeOrAdoptAsync(snapshots, run), "");
 
         var indices = Words.Count(taken.Indices.Count, "index", "indices");
         var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
-        if (SnapshotChecksums) counts += $"; checksums of {noted}";
+        if (SnapshotChecksums) counts += canNote ? $"; checksums of {noted}" : "; no checksums, because the cluster was red";
         return StageOutcome.Changed(
             Name,
             $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {counts}",

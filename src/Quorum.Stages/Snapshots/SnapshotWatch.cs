@@ -46,7 +46,7 @@ internal sealed class SnapshotWatch(ElasticsearchClient client, IClock clock, IP
 
         throw new StageException(
             $"Snapshot {repository}/{name} is {seen?.State}, and has copied nothing for {Words.Span(StallLimit)}.",
-            $"find the stalled shards with GET /_snapshot/{repository}/{name}/_status; then {Advice.Snapshot}");
+            $"find the stalled shards with GET /_snapshot/{repository}/{name}/_status; then {Advice.Again}");
     }
 
     private async Task<SnapshotProgress?> RunningAsync(string name, CancellationToken cancellation)

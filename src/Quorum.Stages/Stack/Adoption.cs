@@ -55,6 +55,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",
             $"check each resource in AWS, and delete duplicate or incomplete ones "
                 + $"(before you delete a volume, check whether it holds data): {Advice.Docs("runner-died")}\n"
-                + $"if Quorum cannot look a resource up, and you have checked that none was left outside the stack: {forget}");
+                + $"if Quorum cannot look a resource up, check in AWS that the interrupted update did not leave it behind, "
+                + $"and continue without importing it: {forget}");
     }
 }

@@ -57,7 +57,7 @@ internal sealed class Scratch(RepairSite site, string index)
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
 
         throw new StageException(
-            $"The temporary snapshot of {of} does not contain the shards that the repair expected.",
+            $"The index repair stopped. Its temporary snapshot of {of} does not contain the shards that the repair expected.",
             $"check the cluster's current state with {Advice.Status}");
     }
 

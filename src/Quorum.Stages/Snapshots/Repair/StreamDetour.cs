@@ -42,7 +42,8 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
 
         throw new StageException(
             $"Clients are still writing to {index.Name} after {Durations.Text(LongestWrite)}, so its repair cannot begin.",
-            $"stop the clients that write directly to this backing index or use a long timeout, then {Advice.Again}");
+            $"stop the clients that write directly to this backing index, and the clients whose writes have a long timeout, "
+                + $"then {Advice.Again}");
     }
 
     private async Task<string?> SuccessorAsync(CancellationToken cancellation)
@@ -61,7 +62,8 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
         catch (ElasticsearchException refused) when (!refused.IsTemporary)
         {
             throw new StageException(
-                $"Data stream {stream} cannot roll over, so its shippers would drop events during the repair: {refused.Reason}",
+                $"The repair stopped, because data stream {stream} cannot roll over to a new write index. "
+                    + $"Without a rollover, its shippers would drop events during the repair. Elasticsearch reports: {refused.Reason}",
                 new RepairAlternatives(site).WithoutRollover(index.Name, stream));
         }
     }

@@ -120,7 +120,7 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
         {
-            throw new UnfaithfulCopyException($"the current index refuses documents of the snapshot ({e.Type})");
+            throw new UnfaithfulCopyException($"the current index refuses documents that are copied from the snapshot ({e.Type})");
         }
     }
 }

@@ -177,7 +177,7 @@ internal sealed class RestoreComparison(
 
             // The index did not change during the snapshot, so a difference means that data was lost or damaged.
             throw new StageException(
-                $"{index} restored from {own.Snapshot} differs from the original: {digest.Count} documents instead of "
+                $"{index} restored from {own.Snapshot} differs from the original: {Words.Count(digest.Count, "document")} instead of "
                     + $"{before.Count}, checksum {digest.Sha256} instead of {before.Sha256}.",
                 "do not rely on this repository's snapshots until the cause is known; "
                     + $"on 8.16 or later, check the entire repository with POST /_snapshot/{goal.Name}/_verify_integrity");
@@ -237,7 +237,7 @@ internal sealed class RestoreComparison(
         public string Proof => this switch
         {
             { IsCompared: false } => "not compared, because the original is written to all the time",
-            { Between: not null } => $"as many as expected, because the original had between {Between} documents during the snapshot",
+            { Between: not null } => $"within the expected range (the original had between {Between} documents during the snapshot)",
             { Digest.Sha256: "" } => "as many as the original (too many for a checksum)",
             _ => "the same checksum as the original",
         };

@@ -119,7 +119,7 @@ public sealed class RestorePlan
     {
         GlobalState =>
             "persistent settings, templates, pipelines and lifecycle policies; the folder cluster/ is then applied again",
-        Security => "users, roles and API keys; the logins in this cluster's SSM keep working",
+        Security => "users, roles and API keys; the logins that Quorum stores in SSM for this cluster keep working",
         _ => $"the system indices of {feature}",
     };
 
@@ -181,7 +181,7 @@ public sealed class RestorePlan
             if (requested.Count == 0) continue;
 
             yield return new(
-                $"{Listed(requested)} can only be restored with the feature {feature.FeatureName}",
+                $"{Listed(requested)} cannot be selected as an index, only as part of the feature state {feature.FeatureName}",
                 Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
         }
 
@@ -216,14 +216,18 @@ public sealed class RestorePlan
         if (taken.Count > 0)
         {
             Remedy beside = $"restore under new names: {Advice.Again.With("--restore-prefix", $"restored-{Request.Prefix}")}";
-            Remedy instead = $"or delete this cluster's data first, after a confirmation: {Advice.Again.With("--restore-replace")}";
+            Remedy instead = $"or replace every index and data stream that your request matches "
+                + $"(Quorum asks before it deletes them): {Advice.Again.With("--restore-replace")}";
             var remedy = Request switch
             {
                 { Replaces: true } => $"delete or rename whatever uses these names, then {Advice.Again}",
                 { From: not null, Prefix: "" } => Remedy.Join([beside, instead]),
                 _ => beside,
             };
-            yield return new($"a restore overwrites nothing, and these names already exist: {Listed(taken)}", remedy);
+            var reason = Request.Replaces
+                ? "--restore-replace would not free these existing names"
+                : "a restore overwrites nothing, and these names already exist";
+            yield return new($"{reason}: {Listed(taken)}", remedy);
             yield break;
         }
 
@@ -239,7 +243,7 @@ public sealed class RestorePlan
 
     private IEnumerable<Problem> RoomProblems()
     {
-        Remedy remedy = $"add nodes or larger volumes and run {Advice.Deploy}, or restore fewer indices with --restore-indices";
+        Remedy remedy = $"add the missing nodes or disk space and run {Advice.Deploy}, or restore fewer indices with --restore-indices";
         return _site.Lacks(Snapshot, Pending).Select(lack => new Problem(lack, remedy));
     }
 }

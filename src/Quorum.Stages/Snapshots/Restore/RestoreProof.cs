@@ -88,14 +88,14 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     private static RestoreProof AgainstNoted(RestoredIndex index, IndexDigest digest, string noted)
     {
         var same = noted == SnapshotChecksums.Text(digest);
-        var difference = same ? "" : $" ({noted})";
+        var difference = same ? "" : $" (document count {noted.Replace(" ", ", checksum ", StringComparison.Ordinal)})";
         return new(index.As, digest, $"the original at the time of the snapshot{difference}", same) { Fails = !same };
     }
 
     private static RestoreProof AgainstLive(RestoredIndex index, IndexDigest digest, IndexDigest live)
     {
         var same = live == digest;
-        var difference = same ? "" : $" ({live.Count} documents), which may have been written to since the snapshot";
+        var difference = same ? "" : $" ({Words.Count(live.Count, "document")}), which may have been written to since the snapshot";
         return new(index.As, digest, $"the live index {index.Name}{difference}", same);
     }
 

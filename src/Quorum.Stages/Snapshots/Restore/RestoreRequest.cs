@@ -70,12 +70,12 @@ public sealed partial record RestoreRequest(
         if (before is not null && request.Before is null)
             problems.Add(new("RestoreBefore", before, "expected a time with its zone, e.g. 2027-01-31T14:05Z or 2027-01-31T15:05+01:00"));
         if (replaces && from is null)
-            problems.Add(new("RestoreReplace", "true", "add --restore-from: data can only be replaced from another cluster's snapshots"));
+            problems.Add(new("RestoreReplace", "true", "works only with another cluster's snapshots, so add --restore-from"));
         if (replaces && prefix is not null) RefusePrefix("cannot be combined with RestoreReplace, which keeps the original names");
 
         Expect(
             Name(), "RestoreSnapshot", [snapshot],
-            "a snapshot's name or the start of its name, e.g. quorum-nightly-2027.01.31");
+            "a snapshot's name or the start of its name, in lower case, e.g. quorum-nightly-2027.01.31");
         Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
         Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
         Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");

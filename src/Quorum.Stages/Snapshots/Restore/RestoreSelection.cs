@@ -140,7 +140,7 @@ public static partial class RestoreSelection
         if (held.Count == 0) return;
 
         throw new StageException(
-            "Nothing was changed: the repository has no full snapshot of the cluster that contains data. "
+            "Nothing was changed: no snapshot in the repository both covers the entire cluster and contains data. "
                 + $"Other snapshots hold {Listed(held.Order(StringComparer.Ordinal))}.",
             $"restore each index from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
     }

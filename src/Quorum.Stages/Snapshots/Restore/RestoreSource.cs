@@ -152,7 +152,8 @@ public sealed partial class RestoreSource
         var from = $"{place.Name}/{place.Folder}".TrimEnd('/');
         var (entry, hint) = place.Folder == "" ? ("BUCKET", " (a cluster's bucket is named CLUSTER-snapshots-ACCOUNT-REGION)") : (from, "");
         throw new StageException(
-            $"{from} does not identify one of the buckets that the nodes may read: {RestoreSelection.Listed(readable)}.",
+            $"The nodes have no permission to read snapshots from {from}. "
+                + $"Additional buckets that they may read: {RestoreSelection.Listed(readable)}.",
             $"add \"restoreFrom\": [\"{entry}\"] to InfraOptions{hint}, then as an administrator run {Advice.ProvisionInfra}");
 
         bool IsMeant(string bucket) => bucket == place.Name || bucket.StartsWith($"{place.Name}-snapshots-", StringComparison.Ordinal);
@@ -190,7 +191,7 @@ public sealed partial class RestoreSource
         var again = Advice.Again.With(option, "moved/");
         throw new StageException(
             $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
-            $"correct the name, or copy that cluster's snapshots to {ownFolder}/moved, then {again}");
+            $"correct the name and run again; or copy that cluster's snapshots to {ownFolder}/moved, then {again}");
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]

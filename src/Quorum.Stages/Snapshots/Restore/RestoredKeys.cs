@@ -44,7 +44,7 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var lost = (worked ?? []).Except(working.Select(key => key.Id));
         var warnings = new List<string>();
         Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
-        Warn("these API keys were revived by the restore, so Quorum has invalidated them again", revoked.Select(NameOf));
+        Warn("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
         Warn(
             "these API keys were restored and are valid; invalidate any that were revoked after the snapshot",
             revived.Except(revoked).Select(NameOf));

@@ -48,7 +48,8 @@ internal sealed class RestoredLogins(
             throw new StageException(
                 "The snapshot may have a different password for the user elastic, so restoring it could lock everybody out. "
                     + "Nothing was changed.",
-                $"give the nodes a rescue login, which a restore does not change: {Advice.Deploy}\nor {StoreIt}");
+                $"before you repeat the restore, give the nodes a rescue login (an emergency superuser that a restore does not change): "
+                    + $"{Advice.Deploy}\nor {StoreIt}");
     }
 
     /// <summary>
@@ -96,8 +97,8 @@ internal sealed class RestoredLogins(
 
         throw new StageException(
             "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
-            $"{StoreIt}\nif that password is lost, store a new password in that parameter instead. "
-                + $"To create one, run this on a node: elasticsearch-reset-password -u elastic");
+            $"{StoreIt}\nif that password is lost, create a new password and store it in that parameter instead. "
+                + $"To create it, run this on a node: elasticsearch-reset-password -u elastic");
     }
 
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
@@ -141,7 +142,7 @@ internal sealed class RestoredLogins(
         if (isOfThisCluster || stranger.IsDisabled)
         {
             await accounts.RemoveAsync(stranger.Name, cancellation);
-            var fate = isOfThisCluster ? "removed" : "disabled";
+            var fate = isOfThisCluster ? "removed from this cluster after the snapshot" : "disabled in the other cluster";
             return $"the login {stranger.Name} was not restored, because it had been {fate}";
         }
 
@@ -149,7 +150,8 @@ internal sealed class RestoredLogins(
         // not list the login. If it does, applying the file sets the flag again.
         await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
         var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
-        return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}: {stranger.Command}";
+        return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}; "
+            + $"to see its connection details, run {stranger.Command}";
     }
 
     /// <summary>

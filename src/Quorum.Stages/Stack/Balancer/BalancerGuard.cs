@@ -60,12 +60,13 @@ internal static class BalancerGuard
                     + $"The update would fail after deleting the listener. All clients would be cut off.",
                 $"undo the change to the load balancer's subnets, in the settings or in the account, then {Advice.Again}\n"
                     + "to replace the load balancer, first delete the VPC endpoints, "
-                    + "and deploy the previous settings without \"endpointPrincipals\"");
+                    + "and deploy the previous settings with \"endpointPrincipals\" removed, which deletes the endpoint service. "
+                    + "Deploy your change after that");
         // If the entire cluster moves to another VPC, the user must already confirm that move with --allow, so do not ask twice.
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
         throw new StageException(
-            $"{Stopped}, which usually means that its subnets differ from the settings. "
+            $"{Stopped}. The usual cause is that its subnets in AWS differ from those in your settings. "
                 + "No client would be able to connect until the new load balancer is running.",
             $"if you intend to replace it: {consent.Allowing([Name])}");
     }

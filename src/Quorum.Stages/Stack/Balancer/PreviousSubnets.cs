@@ -98,7 +98,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
 
     private string Warn()
     {
-        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} of the previous zone, because {_obstacle}. "
+        var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} in the availability zone that the cluster is leaving, "
+            + $"because {_obstacle}. "
             + $"Each deployment tries again to remove the subnet; see {Advice.Docs("zone-lost")}";
 
         // Log the warning as well as returning it for the summary. The stack update that removes drained slots prints no summary, so the

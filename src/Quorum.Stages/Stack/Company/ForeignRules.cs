@@ -49,7 +49,8 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
         if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
 
         var ports = protocol == "-1" ? "all ports" : from == to ? $"port {from}" : $"ports {from} to {to}";
-        return $"security group {group} allows traffic from {source} on {ports}, by a rule that Quorum did not create. To remove the rule: "
+        return $"security group {group} allows traffic from {source} on {ports}, by a rule that Quorum did not create. "
+            + "To remove the rule, run this in the cluster's region: "
             + $"aws ec2 revoke-security-group-ingress --group-id {rule.GroupId} --security-group-rule-ids {rule.SecurityGroupRuleId}";
     }
 

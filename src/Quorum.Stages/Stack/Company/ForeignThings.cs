@@ -35,7 +35,8 @@ internal sealed class ForeignThings(
 
         using var http = signed(HostedZone.Service);
         var hosted = new HostedZone(http, zone.Id!, cancellation);
-        found.AddRange(await OrUnreadAsync(config.DnsZone, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
+        var place = $"the hosted zone {config.DnsZone}";
+        found.AddRange(await OrUnreadAsync(place, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
         return found;
     }
 

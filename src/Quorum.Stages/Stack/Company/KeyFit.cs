@@ -61,7 +61,8 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
             return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
-        var fix = $"set \"kmsKey\": \"own\" in InfraOptions; or set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
+        var fix = $"set \"kmsKey\": \"own\" in InfraOptions, so that Quorum creates a key; "
+            + $"or set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
         return [new(problem, fix, Name)];
     }
 
@@ -80,7 +81,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
         var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
         var grant = $"have the AMI's key shared with {config.AccountId}, then: aws kms create-grant --key-id {key} "
-            + $"--grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
+            + $"--region {config.Region} --grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
         return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
     }
 

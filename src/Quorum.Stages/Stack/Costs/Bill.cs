@@ -69,7 +69,7 @@ internal static class Bill
         return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
 
         static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} a month, "
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} are taken each month, "
             + $"which together store the data plus {schedule.Days} days of changes.\n";
     }
 

@@ -109,7 +109,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
         var retagged = Diff.Changed.Where(change => change.Value.All(IsTags)).Select(change => change.Key).ToHashSet();
         if (retagged.Count <= MostRetaggedListed) retagged.Clear();
         foreach (var resource in changed.Except(retagged)) text.Append($"  ~ {Name(resource)}: {inputs[resource.Urn]}\n");
-        if (retagged.Count > 0) text.Append($"  ~ only the tags of {retagged.Count} resources{TagChange()}\n");
+        if (retagged.Count > 0) text.Append($"  ~ only the tags of {Words.Count(retagged.Count, "resource")}{TagChange()}\n");
         foreach (var resource in InOrder(Diff.Removed)) text.Append($"  - {Name(resource)}\n");
         return text.ToString();
     }

@@ -81,7 +81,7 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
 /// <summary>The embedded AWS responded to a call with an error.</summary>
 internal sealed class RefusedCallException(string? urn, string reason) : StackException(
-    $"The embedded AWS refused {Cause(urn ?? "a call", reason)}", RemedyFor([reason]))
+    $"The embedded AWS refused {(urn is null ? "" : "an operation on resource ")}{Cause(urn ?? "a call", reason)}", RemedyFor([reason]))
 {
     public string? Urn => urn;
 
