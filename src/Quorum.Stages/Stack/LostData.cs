@@ -19,19 +19,20 @@ internal static class LostData
 
     private static string OfSlots(List<string> slots, bool hasOtherCopies)
     {
-        var lost = $"the data of {Words.List(slots)} is lost, because the volume was deleted. The new volume is empty";
+        var cause = slots.Count == 1 ? "its volume was deleted. The slot" : "their volumes were deleted. Each slot";
+        var lost = $"the data of {Words.List(slots)} is lost, because {cause} gets a new, empty volume";
         return hasOtherCopies
-            ? $"{lost}, and will be filled from the other nodes, which have a copy of every shard"
-            : $"{lost}, and the other nodes do not report a copy of every shard. If the cluster stays red, see {Advice.Docs("red")}";
+            ? $"{lost}. Elasticsearch refills it from the other nodes, which have a copy of every shard"
+            : $"{lost}. Some shards may have no copy on the other nodes. If the cluster stays red, see {Advice.Docs("red")}";
     }
 
     /// <returns>A description of the lost data. Null if the resource held no data, or is a volume, which is reported separately.</returns>
     private static string? Of(GraphResource gone, string region) => gone.Type switch
     {
-        AwsTypes.Bucket => $"every backup in {gone.Text("bucket")} is lost, because the bucket was deleted. The new bucket is empty. "
-            + $"To take snapshots again, see {Advice.Docs("stack")}",
+        AwsTypes.Bucket => $"every snapshot in {gone.Text("bucket")} is lost, because the bucket was deleted. "
+            + $"The update creates an empty bucket. To take snapshots again, see {Advice.Docs("stack")}",
         AwsTypes.Key => $"the key {gone.Id} is deleted or pending deletion, "
-            + "and a new key cannot decrypt the volumes, snapshots and secrets. "
+            + "and no other key can decrypt the volumes, snapshots and secrets. "
             + "If the KMS waiting period has not ended, cancel the deletion and then enable the key: "
             + LostKey.CommandToKeep(gone.Id, region),
         AwsTypes.LogGroup => $"the logs in {gone.Text("name")} are lost, because the log group was deleted",

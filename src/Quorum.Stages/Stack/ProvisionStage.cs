@@ -144,7 +144,8 @@ public sealed class ProvisionStage(
         var readsAccount = settings.Provision.Refresh;
         var strays = readsAccount ? await new Strays(stack, cancellation).DecideAsync() : [];
         strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
-        foreach (var stray in strays) stack.Log.Report(stray.Name, "would be adopted", $"if {stray.Id} exists and belongs to this cluster");
+        foreach (var stray in strays)
+            stack.Log.Report(stray.Name, "would be adopted", $"imported into the stack, if {stray.Id} exists and belongs to this cluster");
 
         settings = await KeptAsync(stack, cancellation);
         settings = readsAccount
@@ -205,7 +206,7 @@ public sealed class ProvisionStage(
         }
         catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
         {
-            progress.Report(new(profile, "planning from the state alone", Detail: "your credentials cannot read all resources"));
+            progress.Report(new(profile, "planning from Pulumi's saved state", Detail: "your credentials cannot read all live resources"));
             return await preview.RunAsync(refresh: false, cancellation);
         }
     }

@@ -61,7 +61,8 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
 
         foreach (var resource in declared.Resources.IntersectBy(repair.Proved, each => each.Urn)) stack.Log.ReportAdopted(resource);
         foreach (var resource in foreign)
-            stack.Log.Report(resource.Name, "is left alone", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
+            stack.Log.Report(
+                resource.Name, "is not imported into the stack", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
         return foreign;
     }
 }

@@ -48,8 +48,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
         var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         throw new StageException(
-            "No volume was created. A slot's volume is missing from the stack, "
-                + $"and the volumes tagged for that slot cannot be adopted into the stack:{string.Concat(lines)}",
+            "The stack update was refused. The Pulumi stack has no volume for the slots below. "
+                + $"The account has volumes with their tags, but Quorum cannot import them:{string.Concat(lines)}",
             $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
     }
 
@@ -71,7 +71,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var wanted = misfit.Wanted;
         var key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? $" --kms-key-id {arn}" : "";
         var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
-        yield return $"restore the volume of {misfit.Slot} again: aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
+        yield return $"create a volume for {misfit.Slot} from the snapshot, with the correct zone and key: "
+            + $"aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
             + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
             + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
         yield return "only then untag the wrong volume (if you untag it earlier, the slot gets an empty volume): "
@@ -96,9 +97,9 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         }
 
         throw new StageException(
-            "No restored volume was added to the stack, because using one could lose data. "
-                + "Quorum cannot confirm that the other nodes have a master and every primary shard, "
-                + $"so the cluster might accept the volume's outdated shards. "
+            "The stack update was refused, because using a restored volume could lose data. "
+                + "Quorum cannot confirm that the other nodes have a master and every primary shard. "
+                + $"If a shard has no other copy, the cluster uses the outdated copy on the restored volume. "
                 + $"If you continue, data written after this EBS snapshot may be lost:{lines}",
             $"if the other slots can be recovered, recover them first; to see what they need, run {Advice.Status}\n"
                 + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");

@@ -51,9 +51,9 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
-        return $"a release of Quorum before 1.3.0 has deployed since the last run and reverted the stack "
-            + $"to that release's definition. This affects {resources}. "
-            + $"Whoever used that release must pull this commit, or run {Advice.To("Update")}";
+        return $"somebody deployed with a release of Quorum before 1.3.0, which reverted the stack "
+            + $"to that release's definition. Bringing the stack up to date changes {resources}. "
+            + $"Whoever used the old release must pull this commit, or run {Advice.To("Update")}";
     }
 
     /// <param name="tense">Either "will" or "would".</param>

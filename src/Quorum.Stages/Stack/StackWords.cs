@@ -46,7 +46,7 @@ internal static class StackWords
 
         return new(
             $"The cluster of the profile {profile} was destroyed. Destroy kept "
-                + $"{Words.Count(kept.Count, "resource")}, which on AWS would still cost money: {Words.List(kept)}.",
+                + $"{Words.Count(kept.Count, "resource")}, which still cost money in a real AWS account: {Words.List(kept)}.",
             $"to start the cluster with the data that was kept, run {Advice.Deploy}\n"
                 + $"to delete that data too, see {Advice.Docs("tear-down")}");
     }

@@ -64,7 +64,8 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
         return new(
             $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
                 + $"The existing resource is not adopted into the stack, because it does not have the tag {tag}.",
-            $"if the resource belongs to this cluster, add that tag; if nobody needs it, delete it; then run {Advice.Again}\n"
+            $"if the resource belongs to this cluster and supports tags, add that tag; if nobody needs it, delete it; "
+                + $"then run {Advice.Again}\n"
                 + $"if it belongs to somebody else, see {Advice.Docs("stack")}",
             failure);
     }

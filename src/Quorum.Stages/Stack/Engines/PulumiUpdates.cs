@@ -45,7 +45,7 @@ internal sealed class PulumiUpdates(WorkspaceStack stack, IProgress<StageProgres
             await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!running.IsCompletedSuccessfully)
                 throw new OperationCanceledException(
-                    $"The update of the stack {stack.Name} was stopped.", running.Exception, cancellation);
+                    $"The update of the stack {stack.Name} was interrupted before it finished.", running.Exception, cancellation);
         }
     }
 

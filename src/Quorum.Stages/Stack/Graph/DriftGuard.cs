@@ -42,7 +42,7 @@ public static class DriftGuard
         ["aws:route53/zone:Zone"] = "the nodes would no longer find each other",
         ["aws:iam/openIdConnectProvider:OpenIdConnectProvider"] = "no workflow could log in to this account any more",
         ["aws:ec2/vpc:Vpc"] = "every node would lose its network",
-        ["sg-slots"] = "this security group is tied to the VPC, so every node would move to another VPC at the same time",
+        ["sg-slots"] = "every node uses this security group; if you changed the VPC, all nodes would move at the same time",
         [DeployRole] = "no workflow could deploy any more",
     };
 
@@ -55,8 +55,8 @@ public static class DriftGuard
         var findings = Check(plan, allowed);
         if (findings.Count == 0) return;
         throw new StageException(
-            "The stack update was refused. It would destroy resources that cannot be "
-                + $"restored:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
+            "The stack update was refused. It would destroy resources that hold data or are "
+                + $"in use:{Environment.NewLine}{string.Join(Environment.NewLine, findings.Select(finding => $"  {finding}"))}",
             $"if you mean it: {Advice.Again.With("--allow", string.Join('+', findings.Select(finding => finding.Step.Name).Distinct()))}");
     }
 

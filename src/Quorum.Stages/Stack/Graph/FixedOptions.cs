@@ -17,8 +17,8 @@ internal static class FixedOptions
         if (!plan.Any(step => step is { Name: "role-instance", Operation: OperationType.Replace })) return;
 
         throw new StageException(
-            $"{Stopped} IAM cannot change the path of a role. The roles would be replaced to apply the new iamPath, "
-                + "and the running nodes would lose their permissions.",
+            $"{Stopped} It would replace the instances' IAM role, and the running nodes would lose their permissions. "
+                + "The usual cause is a changed iamPath, because IAM cannot change the path of an existing role.",
             $"set \"iamPath\" in {InfraOptions.Parameter} back to its previous value; "
                 + $"to move to another path, see {Advice.Docs("company-account")}");
     }

@@ -171,7 +171,10 @@ public static class OutputsReader
         catch (JsonException missing)
         {
             throw new StageException(
-                $"The stack's outputs do not match the program in infra/: {missing.Message}", $"Run {Advice.ProvisionInfra}", missing);
+                $"The stack's outputs do not match the program in infra/: {missing.Message}",
+                $"if you changed that program, check that it still exports all of Quorum's outputs; "
+                    + $"to update the outputs, run {Advice.ProvisionInfra}",
+                missing);
         }
     }
 }

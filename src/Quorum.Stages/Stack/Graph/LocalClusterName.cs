@@ -20,7 +20,7 @@ public static class LocalClusterName
 
         var profile = $"local-{wanted}";
         throw new StageException(
-            $"The profile {settings.Profile} has the cluster {present}, not {wanted}. "
+            $"The profile \"{settings.Profile}\" already has the cluster {present}, not {wanted}. "
                 + "Each local cluster needs its own profile.",
             $$"""to run both clusters, create a profile: echo '{ "ClusterName": "{{wanted}}" }' > {{ParameterFile.NameOf(profile)}}"""
                 + $"\nthen: {Advice.Deploy.With("--profile", profile)}"

@@ -26,10 +26,10 @@ public sealed record ResourceGraph(
         catch (JsonException error)
         {
             throw new StageException(
-                $"The stack's saved resource graph cannot be read: {error.Message}",
-                "if the graph comes from --since, omit that option\n"
-                    + "otherwise revert to the settings of the last deployment, "
-                    + "because without the graph Quorum cannot prevent the removal of a slot\n"
+                $"The saved list of the stack's resources cannot be read: {error.Message}",
+                "if you passed the file with --since, omit that option\n"
+                    + "otherwise undo any change to the settings since the last deployment "
+                    + "(without the list, Quorum cannot stop a change that removes a slot)\n"
                     + $"then delete .nuke/temp/local/<profile>/applied-graph.json and run {Advice.ProvisionInfra}",
                 error);
         }

@@ -12,7 +12,8 @@ public sealed record SlotChange(
     InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
 {
     private const string KeepThem =
-        "keep the volumes: do not list them in --allow, and undo any change of zones or of the encryption key";
+        "keep the volumes: do not list them in --allow, and undo any change of zones or of the encryption key "
+            + "(such a change replaces volumes)";
 
     private const string Stopped = "The stack update was refused.";
     private const int ShardsNamed = 20;
@@ -69,7 +70,7 @@ public sealed record SlotChange(
             + Lines(lost.Take(ShardsNamed))
             + more;
         Remedy remedy = running.Count == 0
-            ? "to make the shard copies available again, add these slots back to the settings and deploy"
+            ? "if you removed the slots, add these slots back to the settings and deploy, so that their shards become available"
             : MoveShardsAway();
         throw new StageException(message, $"{KeepThem}\n{remedy}");
     }
@@ -116,8 +117,10 @@ public sealed record SlotChange(
             .With("--curl-method", "PUT")
             .With("--curl-body", exclusion)
             .With("--curl-as", "elastic");
-        return $"or move the shards away: {exclude}\n"
-            + $"then repeat your command once the shards have moved; check their progress with {Advice.To("Curl", "/_cat/shards")}";
+        return $"or move the shards away with this request (it overwrites exclude._name, so add any names that are already set): "
+            + $"{exclude}\n"
+            + $"then repeat your command once the shards have moved. Afterwards, remove the slots that still exist from exclude._name. "
+            + $"To watch the shards move, run {Advice.To("Curl", "/_cat/shards")}";
     }
 
     private Remedy KeepSize(string group, int size)

@@ -104,7 +104,8 @@ public static class SlotKeeping
         if (declared + leaving <= SlotSet.MaxSlots) return;
 
         throw new StageException(
-            $"Nothing was changed. During this change, {declared} declared and {leaving} leaving slots would run at the same time, "
+            $"Nothing was changed. The {declared} slots in your settings would run alongside "
+                + $"{Words.Count(leaving, "old slot")} until the data has moved, "
                 + $"but a cluster can have at most {SlotSet.MaxSlots} slots.",
             "make the change in several steps, with fewer new slots in each");
     }

@@ -18,8 +18,8 @@ internal static class TierOverlap
         if (inAll is [] || added is []) yield break;
 
         var groups = Words.List(inAll.Select(slot => slot.Group).Distinct());
-        yield return $"NodeGroups: the slots of node group {groups} have the role data, which belongs to every tier, so they also keep "
-            + $"shards meant for {Words.List(added)}. "
+        yield return $"NodeGroups: the slots of node group {groups} have the generic Elasticsearch role \"data\". "
+            + $"That role includes every tier, so these slots also keep shards meant for {Words.List(added)}. "
             + $"Give these slots the roles {NodeRole.Hot} and {NodeRole.Content} instead: {Advice.Docs("warm-tier")}";
     }
 }

@@ -69,8 +69,8 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
 
         var letters = Words.List(Undeclared.Select(zone => zone.Letter));
         throw new StageException(
-            $"The stack update was refused. Zones {letters} are no longer declared in the settings and still have subnets, "
-                + "but the VPC has enough addresses to keep only one undeclared zone.",
-            $"replace one zone at a time, and delete the old zone before you replace the next: {Advice.Docs("zone-lost")}");
+            $"The stack update was refused. Several zones that you removed from the settings ({letters}) still have subnets. "
+                + "Besides the zones in the settings, the VPC has address space for only one old zone.",
+            $"replace one zone at a time, and delete the old zone's resources before you replace the next: {Advice.Docs("zone-lost")}");
     }
 }

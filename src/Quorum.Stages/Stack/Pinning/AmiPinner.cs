@@ -16,7 +16,7 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
     public const string Stage = "PinAmi";
 
     private const string ByHand =
-        $"set \"amiId\": \"ami-…\" in {InfraOptions.Parameter}; to list the ids, run aws ec2 describe-images --owners amazon";
+        $"set \"amiId\": \"ami-…\" in {InfraOptions.Parameter}, using an ECS-optimized Amazon Linux 2023 AMI in the cluster's region";
 
     /// <param name="write">False in a dry run: only says what would be written.</param>
     /// <exception cref="StageException">

@@ -25,8 +25,9 @@ internal static class CoordinationChecks
                 ? Fail("no elected master")
                 : seen.Master.Judge(master => Pass($"{master} is the elected master"))),
         new("voters-are-masters",
-            "Clear the exclusions (DELETE /_cluster/voting_config_exclusions?wait_for_removal=false) and check that every master-eligible "
-                + "node has joined; the voting configuration then grows automatically",
+            "Check that every master slot has joined the cluster with the master role; Elasticsearch then updates the voters. "
+                + "If a voting exclusion blocks a node, and nobody is removing nodes, clear all exclusions "
+                + "(DELETE /_cluster/voting_config_exclusions?wait_for_removal=false)",
             (seen, expected) => seen.Nodes.Judge(nodes =>
                 seen.Coordination.Judge(voting => Voters(nodes, voting.LastCommitted, expected)))),
         new("no-voting-exclusions",
@@ -40,11 +41,13 @@ internal static class CoordinationChecks
                 [.. records.Where(IsOurs).Select(record => Marked(record, seen))],
                 NoneOfOurs("no records", records.Select(record => Marked(record, seen)))))),
         new("no-leftover-settings",
-            $"{DeployClearsIt}; if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
+            $"An interrupted run probably left this setting behind. To clear it, run {Advice.Deploy}; "
+                + $"if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
             (seen, _) => seen.Settings.Judge(LeftoverSettings)),
         new("no-initial-master-nodes",
-            "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. To record that the cluster "
-                + $"has formed (SSM parameter /quorum/<cluster>/bootstrapped) and restart the slot, run {Advice.RollService}",
+            "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. The setting is left out "
+                + "once the SSM parameter \"bootstrapped\" records that the cluster has formed. "
+                + $"To write that parameter if it is missing, and restart the slot, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
             "The elected master is overloaded. List its queue with "

@@ -33,7 +33,7 @@ internal static class DataChecks
         },
         new("allocation-awareness",
             $"Every node must set {Attributes} to zone and list all zones in {Forced}. "
-                + $"To register the correct task definition, run {Advice.RollService}",
+                + $"Quorum sets both in the task definition. Remove any cluster setting that overrides them, then run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => seen.Settings.Judge(settings => Awareness(nodes, settings, expected)))),
         new("disk-below-low-watermark",
             MakeRoom("VolumeSize"),
@@ -84,7 +84,7 @@ internal static class DataChecks
                      select $"{shard.Key} has {started} started {(started == 1 ? "copy" : "copies in one zone")}";
         return narrow.ToList() is { Count: > 0 } found
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
-            : Pass($"{shards.Count} shards, each in two zones or more"
+            : Pass($"{Words.Count(shards.Count, "shard")}, each in two zones or more"
                 + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
                 + (accepted > 0 ? $"; {accepted} more have no replica, which SkipRules allows" : ""));
     }
@@ -109,7 +109,7 @@ internal static class DataChecks
         var problems = new List<string>();
         foreach (var node in nodes)
         {
-            if (!Values(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} is not zone");
+            if (!Values(node, Attributes).Contains("zone")) problems.Add($"{node.Name}: {Attributes} does not include zone");
             var missing = zones.Except(Values(node, Forced)).ToList();
             if (missing.Count > 0) problems.Add($"{node.Name}: {Forced} lacks {string.Join(", ", missing)}");
         }

@@ -30,18 +30,19 @@ internal static class HostChecks
     public static SmokeCheck[] All =>
     [
         new("memory-locked",
-            "Set the ulimit memlock -1:-1 in the task definition (key ulimits); bootstrap.memory_lock needs it to lock the memory",
+            "bootstrap.memory_lock needs an unlimited memlock ulimit, which Quorum normally sets. "
+                + "Check that the slot's ECS task definition has memlock -1:-1 under ulimits",
             (seen, _) => seen.Nodes.Judge(MemoryLocked)) { Settles = seen => seen.Nodes.Error is not null },
         new("max-map-count",
-            "The slot's user data should set vm.max_map_count=1048576 before the ECS agent starts. Read the output of "
-                + "`journalctl -u quorum-slot` on the instance, or replace that instance while the cluster is green",
+            $"The list of nodes could not be read, so vm.max_map_count was not checked. To find the cause, run {Advice.Status}",
             (seen, _) => seen.Nodes.Judge(MaxMapCount)) { Settles = seen => seen.Nodes.Error is not null },
         new("clock-skew",
             "Run `chronyc tracking` on the affected instance through Session Manager: its time source should be 169.254.169.123. "
                 + "If all nodes agree with each other, correct this machine's clock instead",
             (seen, _) => seen.Stats.Judge(stats => ClockSkew(stats, seen.At))),
         new("tls-expiry",
-            $"To renew the nodes' certificates in one roll, run {Advice.Deploy}; see {Advice.Docs("expired-certificate")}",
+            $"If https.crt is listed, first store your new certificate in the SSM parameter that httpsCertificate specifies. "
+                + $"To renew the nodes' certificates in one roll, run {Advice.Deploy}; see {Advice.Docs("expired-certificate")}",
             (seen, expected) => expected.Tls
                 ? Expiry(seen)
                 : Skip("the cluster is reached by plain HTTP")) { Settles = seen => seen.Certificates.Error is not null },
@@ -68,7 +69,7 @@ internal static class HostChecks
         },
     ];
 
-    private static string WhySnapshotsFail => $"to see why the scheduled snapshot failed, run {Advice.To("Curl", "/_slm/policy")}";
+    private static string WhySnapshotsFail => $"to see any errors of the scheduled snapshots, run {Advice.To("Curl", "/_slm/policy")}";
 
     private static List<KeyValuePair<string, HealthIndicator>> Failing(HealthReport report, SmokeObservation seen) =>
         [.. Bad(report).Where(pair => !IsOnlyForNewShards(pair, seen)).OrderBy(pair => pair.Key, StringComparer.Ordinal)];
@@ -97,7 +98,7 @@ internal static class HostChecks
             ? Skip("bootstrap.memory_lock is not set, because the slots' user data disables swap instead")
             : Of(
                 [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} sets memory_lock but could not lock memory")],
-                $"locked on {asked.Count} nodes");
+                $"locked on {Words.Count(asked.Count, "node")}");
     }
 
     // Elasticsearch does not report vm.max_map_count, but a node refuses to start if the value is too low. A running node therefore proves
@@ -110,7 +111,8 @@ internal static class HostChecks
             || IPAddress.IsLoopback(ip));
         return unproven is null
             ? Pass($"at least {LeastMapCount} on every node: Elasticsearch's bootstrap check passed")
-            : Skip($"cannot be verified on {unproven.Name}: the node listens only on loopback, so it skips the bootstrap checks");
+            : Skip($"cannot be verified on {unproven.Name}: Elasticsearch skips its bootstrap checks "
+                + "when a node listens only on loopback or uses single-node discovery");
     }
 
     private static Finding ClockSkew(IReadOnlyList<NodeStats> stats, DateTimeOffset now)
@@ -139,7 +141,8 @@ internal static class HostChecks
                     .Select(certificate =>
                         $"{certificate.Path} {(certificate.Expiry < now ? "expired" : "expires")} {certificate.Expiry:yyyy-MM-dd}"),
             ],
-            $"{certificates.Count} certificates, the first expires {certificates.Min(certificate => certificate.Expiry):yyyy-MM-dd}");
+            $"{Words.Count(certificates.Count, "certificate")}, "
+                + $"the first expires {certificates.Min(certificate => certificate.Expiry):yyyy-MM-dd}");
     }
 
     /// <summary>
