@@ -27,6 +27,10 @@ public static class LostConnection
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
                 $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Again}", error),
+            RefusedPortException when error.Message.Contains(RecordStore.OverLimit, StringComparison.Ordinal) => new StageException(
+                $"Quorum cannot save this command's state: {error.Message}",
+                $"if the command selects many indices, select fewer at a time; see what is unfinished with {Advice.Status}",
+                error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses the pipeline's password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
@@ -34,7 +38,8 @@ public static class LostConnection
                 new StageException($"Elasticsearch returned a partial response: {error.Message}", Advice.Status, error),
             ElasticsearchException { Type: ElasticsearchException.TypeTooLarge } => new StageException(
                 $"A request to Elasticsearch, or its response, exceeds a size limit: {error.Message}",
-                $"if you connect by RunCommand, use a tunnel, which has higher limits: {Advice.Docs("ssm-access")}",
+                $"if Quorum connects through SSM RunCommand, switch to a Session Manager tunnel, which has higher limits: "
+                    + $"{Advice.Docs("ssm-access")}",
                 error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not respond: {error.Message}",

@@ -36,5 +36,5 @@ internal sealed class RunResults
     /// <summary>Returns the failure for a command that needs the result of a target that was skipped.</summary>
     public static StageException Skipped(Advice target) =>
         new($"{target.Target} has not run in this build, but a later stage needs its result.",
-            $"run the missing target without --skip: {target}");
+            $"remove {target.Target} from the --skip option, and run your command again");
 }

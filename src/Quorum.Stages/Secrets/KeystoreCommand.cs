@@ -103,7 +103,7 @@ internal sealed partial record KeystoreCommand(
 
         async Task<string> RemoveAsync() => await new KeystoreCleanup(cluster).RemoveAsync(parameter, run.Cancellation)
             ? $"removed {Entry}"
-            : $"removed {Entry}; the next deployment restarts the tasks without the setting, and then deletes its value";
+            : $"removed {Entry}; the next deployment restarts the tasks to apply this, and then deletes the value from SSM";
 
         async Task<string> StoreAsync(string value)
         {
@@ -126,7 +126,7 @@ internal sealed partial record KeystoreCommand(
 
         return await store.ReadAsync($"{parameter}:{KeystoreVersion}", cancellation) ?? throw new StageException(
             $"Nothing was stored, because {parameter} has no version {KeystoreVersion}. "
-                + "SSM keeps only the last 100 versions, and none of a deleted parameter.",
+                + "SSM keeps only the last 100 versions, and deleting a parameter deletes all its versions.",
             $"store the value from a file: {Advice.Docs("keystore")}");
     }
 

@@ -55,7 +55,7 @@ internal static class LossAdvice
         var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
         var why = lost.OfTasks.Count > 0
             ? "running tasks continue, but a task that stops might not start again"
-            : "an Elasticsearch user needs the missing value to log in";
+            : "SSM no longer has the credentials of an Elasticsearch user";
         return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
     }
 
@@ -68,8 +68,9 @@ internal static class LossAdvice
         var rescue = lost.All.Where(name => RescueLogin.IsPassword(names, name)).ToList();
         var ofRevisions = lost.All.Where(name => IsReplacedByARevision(names, name)).ToList();
         if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
-        if (ofRevisions.Count > 0) return $"store the value in SSM again, or deploy new tasks that do not need it: {Advice.Deploy}";
-        return $"rotate the secrets to give the nodes a new rescue login: {Advice.RotateSecrets}";
+        if (ofRevisions.Count > 0)
+            return $"store the value in SSM again, or deploy to remove it from the task definitions: {Advice.Deploy}";
+        return $"rotate the secrets to give the nodes a new rescue login (Quorum's emergency superuser): {Advice.RotateSecrets}";
     }
 
     private static bool IsOfKibana(SecretNames names, string name) =>

@@ -20,7 +20,8 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
         var costs = string.Join(", and ", keys.Select(key => key.Cost));
         var commands = keys.Select(
             key => $"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}");
-        return $"if you have a copy, store it again before a task restarts: {string.Join(" && ", commands)}\n"
+        return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "
+            + $"{string.Join(" && ", commands)}\n"
             + $"or create a new key with {replace}; as a result, {costs}";
     }
 

@@ -58,7 +58,9 @@ public sealed record SmokeResult(string ClusterName, DateTimeOffset At, TimeSpan
             failed.Count == 0
                 ? "The smoke test could not run any of its checks."
                 : string.Join(Environment.NewLine, lines),
-            string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Remedy}")))
+            failed.Count == 0
+                ? "run the Status command to check the cluster"
+                : string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Remedy}")))
         {
             Evidence = this,
         };

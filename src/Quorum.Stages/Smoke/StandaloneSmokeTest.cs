@@ -101,7 +101,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
 
     private async Task WaitForOtherRunAsync(string holder)
     {
-        run.Output.Say($"{holder} is changing the cluster, so the failed checks are ignored. They run again after that change.");
+        run.Output.Say($"The smoke test failed, but {holder} is changing the cluster. Quorum waits for that run, and then tests again.");
         _waitsSince ??= run.Context.Clock.Now;
         var left = OtherRun.Patience - (run.Context.Clock.Now - _waitsSince.Value);
         if (left > TimeSpan.Zero && await _other.AwaitEndAsync(holder, left, run.Cancellation)) return;

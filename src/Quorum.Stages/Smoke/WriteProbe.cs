@@ -61,7 +61,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
 
         var searches = placed.Select(copy => client.SearchAsync(index, "probe", index, Documents, copy.NodeId!, cancellation)).ToList();
         var (copies, found) = (await EveryCopy.ReadAsync(client, placed, [.. written.Keys], cancellation), await Task.WhenAll(searches));
-        if (copies.Count < 2) return Finding.Fail($"the test index has {copies.Count} started copies, expected 2");
+        if (copies.Count < 2) return Finding.Fail($"only {copies.Count} of the test index's 2 shard copies started");
         var probedZones = copies.Select(copy => zones.GetValueOrDefault(copy.NodeName, "")).Distinct().ToList();
         if (probedZones.Count < 2) return Finding.Fail($"both copies are in zone {probedZones[0]}");
         foreach (var (copy, hits) in copies.Zip(found))
@@ -77,7 +77,7 @@ public sealed class WriteProbe(ElasticsearchClient client, IClock clock)
             return Finding.Fail("a deleted document can still be read");
         return Finding.Pass(
             $"{Documents} documents written, read and searched on {copies.Count} copies "
-                + $"({string.Join(", ", copies.Select(copy => copy.NodeName))}), one deleted");
+                + $"({string.Join(", ", copies.Select(copy => copy.NodeName))}); deleting a document also worked");
     }
 
     private async Task<IReadOnlyList<(string Id, string? Refusal)>> WriteAsync(

@@ -37,7 +37,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             throw new StageException(
                 $"The snapshot repository {goal.Name} cannot be used: the nodes lack the plugin that Elasticsearch 7 needs for S3.",
                 $"add the line repository-s3 to images/elasticsearch/plugins.txt, "
-                    + $"then deploy the Elasticsearch version that is running now: {Advice.Deploy}",
+                    + $"then deploy without upgrading Elasticsearch: {Advice.Deploy}",
                 e);
         }
         catch (ElasticsearchException e)
@@ -50,7 +50,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     {
         if (goal.Type != "s3") return $"mount the shared snapshot folder on all slots with {Advice.Deploy}, then {Advice.Snapshot}";
         if (goal.Name == RepositoryGoal.BackupName)
-            return $"generate the policies for the bucket and its key with {Advice.Verify}; add them, then {Advice.Snapshot}";
+            return $"generate the policies for the backup bucket and its KMS key with {Advice.Verify}; "
+                + $"add them to the bucket and the key, then {Advice.Snapshot}";
         return $"check the task role's permissions on the bucket with {Advice.Plan}; "
             + $"check that the slots can reach S3, then {Advice.Snapshot}";
     }

@@ -18,7 +18,7 @@ internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
         if (await snapshots.NewestIfPartialAsync(cancellation) is not { } cut) return;
 
         var another = await snapshots.BeginAsync(Reason, indices: null, notes: null, cancellation);
-        progress.Report(new($"snapshot {cut}", $"lacks shards, so the new snapshot {another} was started"));
+        progress.Report(new($"snapshot {cut}", $"did not save all shards, so the new snapshot {another} was started"));
     }
 
     /// <summary>Takes a replacement snapshot after a successful roll. If the snapshot fails, the outcome only gets a warning.</summary>
@@ -31,14 +31,15 @@ internal sealed class InterruptedSnapshot(ClusterSnapshots snapshots)
             if (cut is null) return rolled;
 
             var complete = await snapshots.TakeOrAdoptAsync(Reason, progress, cancellation);
-            return rolled.Warn($"snapshot {cut} lacks shards, so the complete snapshot {complete.Snapshot} was taken");
+            return rolled.Warn($"snapshot {cut} did not save all shards, so the complete snapshot {complete.Snapshot} was taken");
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException)
         {
             // A missing or unreadable repository is ignored here, because the smoke test reports it.
             return cut is null
                 ? rolled
-                : rolled.Warn($"snapshot {cut} lacks shards. {failure.Message} Take a new snapshot: {Advice.Snapshot}");
+                : rolled.Warn($"snapshot {cut} did not save all shards, and the attempt to replace it failed too. "
+                    + $"{failure.Message} Take a new snapshot: {Advice.Snapshot}");
         }
     }
 }

@@ -39,7 +39,7 @@ internal static class UnfinishedWorkRules
         new(["PushToEcr", "ProvisionInfra"], "deploys what your checkout specifies", FixedProblems.Nothing,
             FinishedBy("RollService"), AllowsRolls),
 
-        new(["Rollback"], "continues to the last good revision", FixedProblems.AnySlots,
+        new(["Rollback"], "resumes rolling back to the last good revision", FixedProblems.AnySlots,
             FinishedBy("Rollback"), DroppedBy("RollService"), Allows(NonRestarting)),
 
         new(["RefreshInstances"], "replaces the remaining instances", FixedProblems.StoppedSlots, AllowsRolls),
@@ -70,7 +70,8 @@ internal static class UnfinishedWorkRules
         new(["MoveIn"], "finishes the round", FixedProblems.Nothing,
             FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
             Refuses("MoveIn").If("the move's last round has already begun to allow writes", Overlaps.HasBegunToAllowWrites),
-            DroppedBy("MoveIn").If("it is any other round of the same move, or abandons the move", Overlaps.IsTheSameMove),
+            DroppedBy("MoveIn").If(
+                "it abandons the same move, or omits the `--move-last` or `--move-give-up` of the unfinished run", Overlaps.IsTheSameMove),
             AllowsRolls),
 
         Login("Application"),
@@ -105,7 +106,7 @@ internal static class UnfinishedWorkRules
     /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
         Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),
-        DroppedBy(command).If("it removes the same login, or sets it outside a rotation", Overlaps.ReplacesTheLogin),
+        DroppedBy(command).If("it removes the same login, or changes it while no rotation is unfinished", Overlaps.ReplacesTheLogin),
         AllowsDrills);
 
     private static WorkHandlingRule FinishedBy(string command) => new(WorkHandling.Resumes, [command]);

@@ -42,9 +42,9 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         var visible = rule.OfApplications;
         if (visible is [] || !byMoved.Contains("")) yield break;
 
-        yield return $"  aliases are restored, but those already in use keep their current indices: {RestoreSelection.Listed(visible)}";
-        yield return "          a restored index briefly gets its old aliases back, and requests to an alias in use fail meanwhile";
-        yield return "          to avoid this, use --restore-prefix";
+        yield return $"  aliases are restored, except these, which other indices now use: {RestoreSelection.Listed(visible)}";
+        yield return "          during the restore, such an alias may briefly point to a restored index too, so requests to it can fail";
+        yield return "          to avoid this, restore under other names with --restore-prefix";
         yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: they drop rejected events";
     }
 

@@ -72,9 +72,9 @@ internal sealed class DrillChoice(
         var unread = meant.Where(index => !IsComparable(index)).Select(index => index.Name).ToList();
         if (unread.Count > 0 && unread.Count == meant.Count)
             throw new StageException(
-                "Nothing was restored, because the drill cannot compare closed or mounted indices and found no others: "
+                "Nothing was restored, because the drill found only closed indices or searchable snapshots, which it cannot verify: "
                     + $"{RestoreSelection.Listed(unread)}.",
-                $"open one of these indices, then {Advice.Again}");
+                $"open a closed index, or create a regular index with documents and take a snapshot, then {Advice.Again}");
 
         throw new StageException(
             $"Snapshot {snapshot.Snapshot} holds no index that still exists in the cluster and has documents; {holds}.",

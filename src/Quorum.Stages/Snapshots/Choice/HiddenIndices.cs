@@ -56,8 +56,9 @@ internal static partial class HiddenIndices
     {
         if (!await AreEmptyAsync(client, site.Placeholders, site, cancellation))
             throw new StageException(
-                "The restore stopped, because a hidden index that it would replace is no longer empty. "
-                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}. The next run keeps that index.",
+                "The restore stopped, because a hidden index that it planned to replace is no longer empty. "
+                    + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}. "
+                    + "If you run the restore again, it leaves that index unchanged.",
                 Advice.Again);
 
         foreach (var index in site.Placeholders) await client.DeleteIndexAsync(index, cancellation);

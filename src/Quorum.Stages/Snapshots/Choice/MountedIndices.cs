@@ -25,7 +25,8 @@ internal static class MountedIndices
         var names = RestoreSelection.Listed(mounted.Select(index => index.Name));
         throw new StageException(
             $"Nothing was changed: {names} cannot be restored, because the data of a searchable snapshot is in another repository.",
-            "on the old cluster, replace each mounted index by restoring it as a regular index, and take a new snapshot\n"
+            "on the old cluster, restore each mounted index (searchable snapshot) as a regular index in its place, "
+                + "and take a new snapshot\n"
                 + "or skip the mounted indices: list all other indices, including backing indices of data streams, with --restore-indices");
     }
 

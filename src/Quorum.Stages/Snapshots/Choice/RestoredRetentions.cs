@@ -33,7 +33,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
 
             foreach (var index in due) await ResetAgeAsync(index, cancellation);
             warn($"the retention of {stream} could have deleted {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
-                + $"so the retention period was restarted and now expires at {Durations.Day(clock.Now + retention)}");
+                + $"so Quorum reset the age of the restored data, which now expires at {Durations.Day(clock.Now + retention)}");
         }
     }
 

@@ -138,7 +138,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         SnapshotContent chosen, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
         if (!FullSnapshots.IsFull(chosen, all))
-            yield return $"  note    {chosen.Snapshot} may hold only a part of the cluster, and only that part is restored";
+            yield return $"  note    snapshot {chosen.Snapshot} may hold only a part of the cluster: "
+                + "check that this plan lists every index you need";
         else if (!FullSnapshots.IsOwn(chosen))
             yield return $"  note    Quorum did not take snapshot {chosen.Snapshot}: check that this plan lists every index you need";
 

@@ -14,10 +14,12 @@ internal static class Faithfulness
         var indexMode = index["index.mode"] ?? "standard";
 
         if ($"{source?["enabled"]}" == "false") return "its _source is disabled";
-        if (IsSet(source?["excludes"]) || IsSet(source?["includes"])) return "its mapping leaves fields out of _source";
-        if (!Is(sourceMode, "stored")) return "it does not store _source as it was written";
+        if (IsSet(source?["excludes"]) || IsSet(source?["includes"]))
+            return "its mapping leaves fields out of _source, so copying the documents would lose those fields";
+        if (!Is(sourceMode, "stored")) return "the repair copies documents, but the index does not store _source as it was written";
         if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"its index.mode is {indexMode}";
-        if (HasType(index.Mappings, "semantic_text")) return "its semantic_text fields would be computed again";
+        if (HasType(index.Mappings, "semantic_text"))
+            return "copying its documents would recompute the embeddings of its semantic_text fields";
         return null;
     }
 

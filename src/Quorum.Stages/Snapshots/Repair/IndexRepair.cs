@@ -62,8 +62,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
         if (!hasCopy)
-            warn($"the repair's temporary copy {replacement.Copy} is gone, "
-                + $"so {name} may get old settings from snapshot {replacement.Snapshot}");
+            warn($"the repair's temporary copy {replacement.Copy} is gone, so its settings cannot be compared with the index's; "
+                + $"{name} may get old settings from snapshot {replacement.Snapshot}");
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
@@ -90,7 +90,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         // Somebody has lifted the write block, so new writes may have made the index differ from the repair's temporary copy.
         if (!today.RefusesWrites)
         {
-            warn($"{name} was not compared with the repair's temporary copy, because its write block was lifted meanwhile");
+            warn($"the repaired index {name} was not verified: its write block was lifted early, so clients may have changed it");
             await store.SaveAsync(Open with { IsProved = true }, cancellation);
             return;
         }
@@ -215,7 +215,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
 
         var ofCopy = await site.PrimariesAsync(copy, cancellation);
         if (ofCopy.Count(primary => primary.Serves) < all.Length)
-            warn($"{name} was not compared with the repair's temporary copy, because {copy} is gone or has lost shards");
+            warn($"the repaired index {name} was not verified, because the repair's temporary copy {copy} is gone or has lost shards");
         else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
             throw Different(copy);
 
@@ -225,7 +225,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         if (surviving.Length == 0) return result;
 
         var kept = await Client.CountInAsync(name, surviving, cancellation);
-        return $"{result}, and its other shards kept their {Words.Count(kept, "document")}";
+        return $"{result}, and the index's other shards kept their {Words.Count(kept, "document")}";
     }
 
     private StageException Different(string copy)
@@ -235,7 +235,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
             .With("--curl-as", "elastic")
             .With("--confirm", site.ClusterName);
         return new(
-            $"Index {name} differs from the temporary copy {copy}, which the repair built and then restored over the index. "
+            $"Index {name} differs from the temporary copy {copy} from which it was restored, so the repair has failed. "
                 + "The copy is kept, and writes to the index are still refused.",
             $"close the index to have it restored again: {close}, then {Advice.Again}");
     }

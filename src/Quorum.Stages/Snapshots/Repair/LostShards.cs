@@ -23,7 +23,7 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     public static async Task<LostShards> ReadAsync(RepairSite site, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
-        var wait = site.WaitFor($"the search for the shards of {index}", SearchLimit);
+        var wait = site.WaitFor($"Elasticsearch to find shard copies of {index}", SearchLimit);
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             searches.Clear();
@@ -43,15 +43,16 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     {
         if (Searches.Count > 0 && Away.Count > 0)
             return new(
-                $"{this} was not replaced, because its data may be on a slot that is not in the cluster: {RestoreSelection.Listed(Away)}",
+                $"Quorum does not restore {this}, because its data may be on a slot that is not in the cluster: "
+                    + $"{RestoreSelection.Listed(Away)}",
                 $"find out how to recover the slot with {Advice.Status}\nif the slot cannot be recovered: {Advice.Docs("red")}");
 
         var found = Searches.FirstOrDefault(search => !search.IsLost);
         if (found is null) return null;
 
         return new(
-            $"{Index}[{found.Shard}] was not replaced: {found.Why}",
-            $"find out why the shard does not start with {Advice.Status}\nsee {Advice.Docs("red")}");
+            $"Quorum does not restore {Index}[{found.Shard}], because the shard may not be lost: {found.Why}",
+            $"check the shard's state with {Advice.Status}\nsee {Advice.Docs("red")}");
     }
 
     public override string ToString() => DamagedIndex.Label(Index, Numbers);

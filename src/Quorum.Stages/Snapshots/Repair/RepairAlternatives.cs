@@ -18,7 +18,7 @@ internal sealed class RepairAlternatives(RepairSite site)
 {
     public const string CheckVolumesFirst =
         "First check whether the lost data is on a detached volume, and if so, attach the volume again. "
-        + "If the volume returns after the repair, Elasticsearch deletes the newer shard copy on it.";
+        + "If you attach it only after the repair, Elasticsearch deletes the volume's shard copy, even if it is newer than the snapshot.";
 
     /// <summary>
     /// The reroute API's path, quoted for the shell. Without filter_path, Elasticsearch before 9 returns the entire cluster state.
@@ -39,8 +39,9 @@ internal sealed class RepairAlternatives(RepairSite site)
 
         var taken = Durations.Day(snapshot.Started);
         var restore = RestoreOf(lost.Index, snapshot);
-        Remedy instead = $"or, if that copy left the cluster before {taken}, discard it and restore the snapshot: {restore}";
-        return new(lost.Index, new($"{what}, which may be newer than the snapshot", nextSteps.Then(instead)));
+        Remedy instead = $"or, if that copy left the cluster before the snapshot of {taken}, "
+            + $"discard the copy and restore the snapshot: {restore}";
+        return new(lost.Index, new($"{what}, but that copy may still be newer than the snapshot", nextSteps.Then(instead)));
     }
 
     /// <param name="named">The requested snapshot, or null.</param>
@@ -54,8 +55,11 @@ internal sealed class RepairAlternatives(RepairSite site)
         }
 
         var giveUp = GiveUp(lost.Index, lost.Numbers);
-        Remedy nextStep = $"start {lost} empty, which permanently loses the documents in {lost} but keeps the other shards: {giveUp}";
-        return new(lost.Index, new($"no snapshot has all shards of the current index {lost.Index}", nextStep));
+        Remedy nextStep = $"as a last resort, recreate {lost} with no documents, "
+            + $"which makes the loss permanent but keeps the other shards: {giveUp}";
+        var what = $"in repository {RepairSite.Repository}, no snapshot has all shards of the current index {lost.Index}. "
+            + "Other repositories were not searched, so check your backup first if you have one";
+        return new(lost.Index, new(what, nextStep));
     }
 
     public static SkippedIndex SnapshotGone(OpenRepair refill)
@@ -76,8 +80,8 @@ internal sealed class RepairAlternatives(RepairSite site)
     public async Task<SkippedIndex> WithoutTunnelAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var beside = await BesideAsync(index, cancellation);
-        var what = $"repairing {index} needs a Session Manager tunnel, because the repair copies documents through this machine "
-            + "and RunCommand would keep them in its history";
+        var what = $"repairing {index} needs a Session Manager tunnel. The repair copies documents through this machine, "
+            + "and without a tunnel, SSM RunCommand would keep them in its history";
         return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
     }
 
@@ -113,10 +117,11 @@ internal sealed class RepairAlternatives(RepairSite site)
         var holders = Words.List(index.OutdatedOn);
         var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
         if (beside.IsRestored)
-            return $"{copy} has the snapshot's documents already; to replace the lost shards, start {index} empty{deleted}: {giveUp}";
+            return $"{copy} has the snapshot's documents already; "
+                + $"to make the original index usable again, recreate {index} with no documents{deleted}: {giveUp}";
 
-        Remedy both = $"restore the index as {copy}, and start {index} empty{deleted}";
-        return $"{both}. The lost shards' documents are then only in {copy}. To do both, run {restore}, then {giveUp}";
+        Remedy both = $"restore the index as {copy}, and recreate {index} with no documents{deleted}";
+        return $"{both}. The lost shards' documents are then only in {copy}. For these two steps, run {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>

@@ -26,8 +26,9 @@ internal sealed class RepairPlan
 
     public IEnumerable<string> Lines()
     {
-        foreach (var repair in Replaced) yield return $"Finish {repair}: compare it with the repair's temporary copy, and allow writes";
-        foreach (var repair in Abandoned) yield return $"Cancel the unfinished restore of {repair.Index}, and leave its data unchanged";
+        foreach (var repair in Replaced)
+            yield return $"Finish the repair of {repair}: verify the restored index, and allow writes again";
+        foreach (var repair in Abandoned) yield return $"Cancel the unfinished repair of {repair.Index}, and leave its data unchanged";
         foreach (var line in Damaged.SelectMany(LinesOf)) yield return line;
         foreach (var name in Intact) yield return $"Skip {name}: it exists, and has lost no shard";
         foreach (var left in Left) yield return $"Skip {left.Name}: {left.Problem}";
@@ -46,13 +47,14 @@ internal sealed class RepairPlan
         yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
         yield return $"  keeps   {survivors}the current aliases, settings and mappings";
         yield return $"  loses   every write and delete in {index} after {taken}, permanently";
+        if (index.Emptied.Length > 0) yield return "          except what clients have written since an earlier, unfinished repair began";
 
         foreach (var line in index.Time?.Lines() ?? []) yield return line;
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";
-        if (index.Emptied.Length > 0) yield return "  keeps   what clients have written since an earlier, unfinished repair began";
         if (index.Stream is not null)
         {
-            yield return $"  starts  with a rollover of data stream {index.Stream} if this is its write index, so shippers keep writing";
+            yield return $"  starts  with a rollover of data stream {index.Stream} if this is its write index, "
+                + "so shippers keep writing to a new index";
             yield return "  refuses reads while the index is replaced";
             yield break;
         }

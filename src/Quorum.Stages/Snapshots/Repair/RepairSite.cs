@@ -39,7 +39,8 @@ internal sealed record RepairSite(
         {
             // The default advice is to delete the partly restored index. Give different advice here, because a deletion would lose the
             // index's aliases.
-            throw new StageException(stuck.Message, $"delete nothing; fix the cause, then {Advice.Again}", stuck);
+            throw new StageException(
+                stuck.Message, $"do not delete this index or its temporary copies; fix the cause, then {Advice.Again}", stuck);
         }
     }
 

@@ -37,7 +37,7 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
     public IEnumerable<string> Lines()
     {
         var connection = ConnectionRate == 0 ? "" : $", assuming a connection of {Words.Size(ConnectionRate)}/s to this machine";
-        yield return $"  takes   {About(Total)}, and refuses writes for {About(Blocked)}{connection}";
+        yield return $"  takes   {About(Total)}; this index refuses writes for {About(Blocked)}{connection}";
         yield return $"          for comparison, a plain restore with --restore-prefix takes {About(Restore)}, "
             + "but gives only the snapshot's documents";
     }
