@@ -202,6 +202,18 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Fact]
+    public async Task SecondVolume_WhenNeitherIsAttached_IsNotChosenByItsAge()
+    {
+        var older = new Volume { VolumeId = "vol-1", CreateTime = DateTime.UnixEpoch, Tags = [new("quorum:slot", "es-a1")] };
+        var newer = new Volume { VolumeId = "vol-2", CreateTime = DateTime.UnixEpoch.AddDays(1), Tags = older.Tags };
+        var ec2 = Scripted.Client<IAmazonEC2>(_ => new DescribeVolumesResponse { Volumes = [older, newer] });
+
+        var refusal = await new DuplicateVolumes(ec2, Settings, default).RefusalAsync(["es-a1"]);
+
+        Assert.Contains("--resources VOLUME", refusal!.WayOut);
+    }
+
+    [Fact]
     public void Note_OfACreateWithASecret_KeepsOnlyThePlainInputs()
     {
         var inputs = JsonElement.Parse("""{"name":"a","value":{"4dabf18193072939515e22adb298388d":"1b47","plaintext":"hunter2"}}""");

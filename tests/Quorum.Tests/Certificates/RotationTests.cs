@@ -98,6 +98,24 @@ public sealed class RotationTests
         Assert.Equal(byNext, Trust.Accepts(next.CertificatePem, ssm.Value(Sample.Names.Certificate(2, "es-a1"))!));
     }
 
+    [Theory]
+    [InlineData("/quorum-ca/q/next")]
+    [InlineData("/quorum/q/tls/state")]
+    public async Task Ensure_WithADamagedParameter_NamesItAndAdvisesItsPreviousValue(string name)
+    {
+        var (material, ssm) = Make();
+        await material.EnsureAsync(Cancellation);
+        var rotating = new TlsState(2, 2, RotationStep.Certificates);
+        await Store(ssm).WriteAsync(Sample.Names.TlsState, rotating.ToText(), overwrite: true, Cancellation);
+        await Store(ssm).WriteAsync(name, "damaged", overwrite: true, Cancellation);
+
+        var refused = await Assert.ThrowsAsync<StageException>(() => material.EnsureAsync(Cancellation));
+
+        Assert.Contains(name, refused.Message);
+        Assert.StartsWith("restore the parameter's previous value", refused.WayOut);
+        Assert.DoesNotContain("/current", refused.WayOut);
+    }
+
     [Fact]
     public async Task Ensure_AnotherRunAlwaysAStepAhead_TakesItsPasswordsKeysAndCa()
     {

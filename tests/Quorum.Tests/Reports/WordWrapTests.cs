@@ -1,3 +1,4 @@
+using CsCheck;
 using Quorum.Running.Display;
 
 namespace Quorum.Tests.Reports;
@@ -23,6 +24,21 @@ public sealed class WordWrapTests
             Assert.DoesNotContain(lines, line => line.Length > width && line != $"{command},");
             Assert.Equal(text.Trim(), string.Join(' ', lines.Select(line => line.Trim())));
         }
+    }
+
+    [Fact]
+    public void AnyText_AtAnyWidth_KeepsEveryWordInOrder()
+    {
+        var piece = Gen.OneOfConst(
+            " ", " ", " ", "\n", "./build.sh", "Docs", "--allow", "aws", "PUT /", "{", "}", "'", "\"", ",", "A=", "5", "GiB", "×", "slot");
+
+        Gen.Select(piece.Array[0, 60], Gen.Int[1, 80]).Seeded().Sample((pieces, width) =>
+        {
+            var text = string.Concat(pieces);
+            Assert.Equal(WordsOf(text), WordsOf(WordWrap.Apply(text, width)));
+        }, iter: 2000);
+
+        static string[] WordsOf(string text) => text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
     }
 
     [Theory]

@@ -4,6 +4,7 @@ using Quorum.Cluster.Slots;
 using Quorum.Elasticsearch;
 using Quorum.Roll;
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Smoke;
 using Quorum.Tests.Rollout;
 using Quorum.Tests.Smoke;
@@ -128,6 +129,25 @@ public sealed class ClusterReadingTests : IDisposable
         _answers["/_cluster/state/master_node,nodes,routing_table"] = new { routing_table = new { indices = new { a = new { shards } } } };
 
         Assert.Equal(red ? 1 : 0, (await _client.LocalViewAsync(default)).RedShards.Count);
+    }
+
+    /// <summary>After a restart of all nodes, a busy master reports no fetch in flight although it has not yet found the shards.</summary>
+    [Theory]
+    [InlineData("no_attempt", false)]
+    [InlineData("fetching_shard_data", false)]
+    [InlineData("no_valid_shard_copy", true)]
+    [InlineData("deciders_no", true)]
+    public async Task Shard_WithoutANode_IsLostOnlyAfterTheMasterHasSearchedForIt(string status, bool isLost)
+    {
+        var state = JsonSerializer.SerializeToNode(State(1))!;
+        var copy = new { state = "UNASSIGNED", primary = true, unassigned_info = new { allocation_status = status } };
+        state["routing_table"]!["indices"]!["logs"]!["shards"]!["0"]![0] = JsonSerializer.SerializeToNode(copy);
+        _answers[Layout] = state;
+
+        var read = await ReadAsync();
+        var seen = Make.Calm(Goal, cluster: cluster => cluster with { Shards = read.Shards, InFlightFetches = read.InFlightFetches });
+
+        Assert.Equal(isLost, HopelessWait.InsteadOf(new("green", "", ""), new(seen, Goal, Policy.Default))?.Name == "shard-lost");
     }
 
     [Fact]
