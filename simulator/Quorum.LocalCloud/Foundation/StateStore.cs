@@ -64,7 +64,7 @@ public sealed class StateStore(World world) : IDisposable
                 Write(Snapshot(), anew: true);
                 throw new HostStartException(
                     ExitCodes.DamagedState,
-                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}). The file was copied to {aside}; run the "
+                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}). The file was copied to {aside}. run the "
                         + "command again: this part of the state starts empty, and the next deployment recreates it");
             }
         });
@@ -132,12 +132,12 @@ public sealed class StateStore(World world) : IDisposable
             var rest =
                 e.Number == 1
                     ? "the embedded AWS starts with an empty state, and the next deployment recreates the resources"
-                    : $"the embedded AWS resumes from the {e.Offset} bytes before the damaged line, "
+                    : $"the embedded AWS loads only the {e.Offset} bytes before the damaged line, "
                         + "and the next deployment brings the state up to date";
             throw new HostStartException(
                 ExitCodes.DamagedState,
-                $"state/journal is damaged in line {e.Number} ({e.Message}). The file was copied to {aside}; "
-                    + $"run the command again: {rest}");
+                $"state/journal is damaged in line {e.Number} ({e.Message}). The file was copied to {aside}. "
+                    + $"When you run the command again, {rest}");
         }
 
         if (new Relocation(_kept, world.Options) is not { IsNeeded: true } relocation) return;

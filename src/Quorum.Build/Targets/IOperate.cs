@@ -48,7 +48,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.Verify));
 
     Target Connect => _ => _
-        .Description("Opens a local port to the cluster until Ctrl+C; --connect-as NAME to read or write documents")
+        .Description("Opens a local port to the cluster until Ctrl+C; add --connect-as NAME to read or write documents")
         .Executes(() => Session.RunAsync(Session.Commands.Connect));
 
     Target RefreshInstances => _ => _

@@ -84,7 +84,7 @@ public static class InstanceTypes
         var family = type.Split('.')[0];
         var sizes = SizesOf(family);
         return sizes.Count > 0
-            ? $"a size that {family} has: {string.Join(", ", sizes)}"
+            ? $"a size of {family} that Quorum supports: {string.Join(", ", sizes)}"
             : $"a type from the families {string.Join(", ", Families.Keys)}, t3, t3a or t4g, e.g. m7g.large";
     }
 

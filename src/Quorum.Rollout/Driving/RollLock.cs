@@ -6,7 +6,7 @@ namespace Quorum.Rollout;
 /// <summary>The cluster's lock. Whoever changes its infrastructure or its slots holds it.</summary>
 public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Policy policy, IRollEvents events)
 {
-    private const string WayOut = "check your permissions (ssm:*Parameter) and run again";
+    private const string WayOut = "if access was denied, check your permissions (ssm:*Parameter); otherwise wait, and run again";
 
     private DateTimeOffset _heartbeat;
     private LockTerm? _term;

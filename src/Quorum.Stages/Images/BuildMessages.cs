@@ -13,7 +13,8 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
     private static readonly (string, string)[] Known =
     [
         ("no space left on device",
-            "The Docker engine's disk is full: check its usage with docker system df, then free space with docker system prune."),
+            "The Docker engine's disk is full: check its usage with docker system df, then free space. "
+                + "If you use docker system prune, it also deletes every stopped container on the machine."),
         (
             "exec format error",
             "This machine cannot run the image's platform: install emulation (docker run --privileged --rm tonistiigi/binfmt --install "

@@ -7,7 +7,7 @@ namespace Quorum.Running;
 internal sealed class StepFailedException(string what, Exception cause)
     : StageException($"{what}.{Environment.NewLine}{cause.Message}", RemedyOf(cause), cause)
 {
-    /// <param name="what">What is not done, without a full stop, e.g. <c>Kibana is not deployed</c>.</param>
+    /// <param name="what">What is not done, without a full stop, e.g. <c>Kibana's deployment did not finish</c>.</param>
     public static async Task<T> OnFailureAsync<T>(string what, Task<T> part)
     {
         try

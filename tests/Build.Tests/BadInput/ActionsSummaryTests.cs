@@ -15,7 +15,7 @@ public sealed class ActionsSummaryTests
 
         Assert.Matches("^## .*: Deploy would add . slots", planned);
         Assert.Matches("^## ❌ quorum-.*: Plan.* failed", refused);
-        Assert.Contains("a.yml line 1: no planned node", refused);
+        Assert.Contains("a.yml line 1: no node ", refused);
         Assert.DoesNotContain("✅", planned + refused);
     }
 

@@ -33,7 +33,7 @@ public sealed class BadInputTests
         { "SlotsPerZone", "", "must be set" }, { "SlotsPerZone", "0", "1" }, { "SlotsPerZone", "31", "30" },
         { "SlotsPerZone", "1e1", "digits" },
         { "SlotInstanceType", "", "must be set" }, { "SlotInstanceType", "big", "m7g.large" },
-        { "SlotInstanceType", "m6i", "a size that m6i has" },
+        { "SlotInstanceType", "m6i", "a size of m6i that Quorum supports" },
         { "VolumeSize", "", "must be set" }, { "VolumeSize", "9", "10" }, { "VolumeSize", "65537", "65536" },
         { "VolumeSize", "100 GiB", "digits" },
         { "VpcCidr", "", "must be set" }, { "VpcCidr", "10.42.0.0", "/16" }, { "VpcCidr", "10.42.0.0/8", "/16" },

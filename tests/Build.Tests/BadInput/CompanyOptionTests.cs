@@ -19,7 +19,7 @@ public sealed class CompanyOptionTests
         { Tags("name", "x"), "are reserved" },
         { Tags("quorum:slot", "x"), "are reserved" },
         { Tags("Owner", "x "), "no space before or after" },
-        { Tags("Owner", "Ann's \"search\"; a=b"), "Owner: Ann's \"search\"; a=b: expected letters, digits, spaces" },
+        { Tags("Owner", "Ann's \"search\"; a=b"), "{ \"Owner\": \"Ann's \"search\"; a=b\" }: expected letters, digits, spaces" },
         { $"\"tags\": {JsonSerializer.Serialize(Enumerable.Range(0, 48).ToDictionary(number => $"k{number}"))}", "at most 47" },
         { """ "tags": { "Owner": "a", "owner": "b" } """, "each key only once" },
         { """ "tags": { "Owner": "a", "Owner": "b" } """, "expected JSON such as" },

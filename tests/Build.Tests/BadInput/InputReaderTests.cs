@@ -145,7 +145,7 @@ public sealed class InputReaderTests
     [InlineData("\"SlotsPerZone\": [1, 2]", "SlotsPerZone = 1 2: expected one value")]
     [InlineData("\"SlotsPerZone\": -1", "SlotsPerZone = -1: expected a whole number")]
     [InlineData("\"Cloud\": { \"a\": 1 }", "Cloud = { \"a\": 1 }: expected text")]
-    [InlineData("\"InfraOptions\": { \"natGateways\": null }", "one plain value or list for each key")]
+    [InlineData("\"InfraOptions\": { \"natGateways\": null }", "one plain value, or a list such as")]
     [InlineData("\"InfraOptions\": { \"natGateways\": \"one\", \"natGateways\": \"one\" }", "give natGateways only once")]
     [InlineData("\"InfraOptions\": { \"amiId\": \"newest\" }", "{ \"amiId\": \"newest\" }: expected an AMI id")]
     [InlineData("\"InfraOptions\": { \"zoneLetters\": [\"a\", \"b\"] }", "{ \"zoneLetters\": [\"a\", \"b\"] }: expected")]

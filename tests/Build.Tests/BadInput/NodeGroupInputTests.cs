@@ -31,8 +31,8 @@ public sealed class NodeGroupInputTests
 
         Assert.Equal(
             [
-                "hot.Roles=injest", "hot.VolumeSize=1TB", "(groups with no master in us-east-1c)",
-                "(groups with no slot for data_content)", "frozen.Roles=data_frozen",
+                "hot.Roles=injest", "hot.VolumeSize=1TB", "(no master in us-east-1c)",
+                "(no node in the tier data_content)", "frozen.Roles=data_frozen",
             ],
             problems.Select(problem => problem.Value));
         Assert.All(problems, problem => Assert.Equal(new(Given.FileName, 2), problem.Place));
@@ -42,7 +42,9 @@ public sealed class NodeGroupInputTests
     [InlineData("--slots-per-zone 3", "change PerZone in NodeGroups")]
     [InlineData("--volume-size 900", "change VolumeSize in NodeGroups")]
     [InlineData("--slot-instance-type m6i.xlarge", "change InstanceType in NodeGroups")]
-    [InlineData("--cloud aws --deploy-account 123456789012", "linux/arm64, because the group master runs on m7g.large")]
+    [InlineData(
+        "--cloud aws --deploy-account 123456789012",
+        "linux/arm64, because the image must run on every node group, and the instance type m7g.large of group 'master'")]
     public void CommandLine_ThatDoesNotFitTheGroups_IsRefused(string line, string said) =>
         Assert.Contains(said, Assert.Single(GivenSettings.AllProblems(Given.Read(line, "", Examples[0]))).Right);
 

@@ -59,17 +59,19 @@ public sealed class ApprovedTests
         Match("docs/parameters.md", $"""
             # Parameters
 
-            `--slots-per-zone` is `SlotsPerZone` in a file, and `SLOTS_PER_ZONE` in the environment. The command line wins over the
-            environment, that over `.nuke/parameters.<profile>.json`, and that over `.nuke/parameters.json`.
+            `--slots-per-zone` is `SlotsPerZone` in a file, and `SLOTS_PER_ZONE` in the environment. If a parameter is set in several
+            places, the first of these applies: command line, environment, `.nuke/parameters.<profile>.json`, `.nuke/parameters.json`.
             See also [how input is read](input.md).
 
             ## Set in `.nuke/parameters.json`
 
-            | parameter | local profile | what it is |
+            | parameter | value for the local cluster | what it is |
             | --- | --- | --- |
             {string.Join('\n', rows[true])}
 
             ## Others
+
+            If a description begins with the names of [targets](targets.md), such as "Curl:", the parameter applies to those targets.
 
             | parameter | what it is |
             | --- | --- |
@@ -90,7 +92,7 @@ public sealed class ApprovedTests
             # Targets
 
             `./build.sh Drill --help` shows one target with [its parameters](parameters.md). `Deploy` runs `BuildImage`, `PushToEcr`,
-            `ProvisionInfra`, `RollService` and `SmokeTestCluster`. Each of these first runs those that it needs.
+            `ProvisionInfra`, `RollService` and `SmokeTestCluster`. Each of these stages first runs the stages that it depends on.
 
             | target | what it does |
             | --- | --- |

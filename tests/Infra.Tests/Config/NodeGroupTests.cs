@@ -56,7 +56,7 @@ public sealed class NodeGroupTests
     [InlineData("{'data':{},'master':{'Count':4}}", "2 of 4 masters in eu-west-1a")]
     [InlineData("{'data':{},'master':{'PerZone':8}}", "24 masters): expected at most 21")]
     [InlineData("{'data':{},'master':{'Roles':'master voting_only'}}", "too many voting_only")]
-    [InlineData("{'hot':{'Roles':'master data_hot'}}", "no slot for data_content")]
+    [InlineData("{'hot':{'Roles':'master data_hot'}}", "no node in the tier data_content")]
     [InlineData("{'hot':{'Roles':'master data_hot data_content'},'warm':{'Roles':'data_warm','Count':1}}", "data_warm in one zone")]
     [InlineData("{'data':{'Count':118},'master':{}}", "121 slots): expected at most 120")]
     public void Validate_OneMistake_IsOneLine(string groups, string said) =>

@@ -45,7 +45,7 @@ public sealed class KibanaAddressGraphTests
     [InlineData("kibanaHost", "", "the host name that kibanaCertificate was issued for")]
     [InlineData("kibanaCertificate", "arn:aws:acm:us-east-1:000000000000:certificate/0a1b2c3d-0a1b-0a1b-0a1b-0a1b2c3d4e5f", "eu-west-1")]
     [InlineData("kibanaCertificate", "-----BEGIN PRIVATE KEY-----", "= (secret):")]
-    [InlineData("kibanaCertificate", "", "only together with kibanaCertificate")]
+    [InlineData("kibanaCertificate", "", "kibanaCertificate to be set too")]
     [InlineData("kibanaCidrs", "0.0.0.0/0", "private IPv4 blocks")]
     [InlineData("kibanaTargetGroup", "tools", "targetgroup/NAME/ID")]
     [InlineData("kibana", "false", "\"Kibana\": true")]

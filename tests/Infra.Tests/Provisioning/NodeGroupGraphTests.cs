@@ -97,7 +97,7 @@ public sealed class NodeGroupGraphTests
     {
         var (present, declared) = (await Configs.Tiered.GraphAsync(), Configs.Small with { NodeGroups = """{"data":{"Count":116}}""" });
         var refusal = await Assert.ThrowsAsync<StageException>(() => NextAsync(present, declared));
-        Assert.Contains("116 declared and 13 leaving", refusal.Message);
+        Assert.Contains("116 slots in your settings would run alongside 13 old slots", refusal.Message);
     }
 
     [Fact]

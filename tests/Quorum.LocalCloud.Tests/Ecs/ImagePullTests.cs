@@ -59,9 +59,9 @@ public sealed class ImagePullTests
         Assert.Equal(
             [
                 "image: being pulled by the slots' instances",
-                "es-a1: pulls the image when it starts (AGENT)",
-                "es-b1: pulls the image when it starts (it has no ACTIVE instance)",
-                "es-c1: pulls the image when it starts (RESOURCE:MEMORY)",
+                "es-a1: could not pull the image in advance, and will pull it at start-up (AGENT)",
+                "es-b1: could not pull the image in advance, and will pull it at start-up (it has no ACTIVE ECS container instance)",
+                "es-c1: could not pull the image in advance, and will pull it at start-up (RESOURCE:MEMORY)",
             ],
             await PullAsync(ecs, goal));
     }

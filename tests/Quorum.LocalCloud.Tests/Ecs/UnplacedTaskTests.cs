@@ -10,7 +10,8 @@ namespace Quorum.LocalCloud.Tests.Ecs;
 public sealed class UnplacedTaskTests
 {
     [Theory]
-    [InlineData("ECS_APPARMOR_CAPABLE=true", 512, "has not registered com.amazonaws.ecs.capability.selinux, which the task requires")]
+    [InlineData(
+        "ECS_APPARMOR_CAPABLE=true", 512, "does not report support for com.amazonaws.ecs.capability.selinux, which the task requires")]
     [InlineData("ECS_APPARMOR_CAPABLE=true\nECS_SELINUX_CAPABLE=true", 99_999, "has insufficient memory available")]
     public async Task Read_TaskThatFitsNoInstance_ReportsWhatIsMissing(string userData, int memory, string why)
     {

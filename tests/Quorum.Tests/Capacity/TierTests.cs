@@ -75,7 +75,7 @@ public sealed class TierTests
     [InlineData(
         750, 61 / 1.5,
         "data: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
-        "data: in 30 days the disks are too full (over 57 %) to rebuild the shards if a zone fails")]
+        "data: in 30 days the disks are expected to be too full (over 57 %) to rebuild the shards if a zone fails")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
         Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
 

@@ -31,9 +31,9 @@ public sealed class FitTests : IDisposable
 
     [Theory]
     [InlineData("watermarks-in-bytes", "refused: cluster/settings.json line .*250gb is reached on a volume of 100 GiB")]
-    [InlineData("template-no-node", "refused: .*hot.json line 1: no planned node .*require.data=hot")]
+    [InlineData("template-no-node", "refused: .*hot.json line 1: no node .*require.data=hot")]
     [InlineData("ilm-harm", "warning: .*cheap.json line 1: the phase warm removes all replicas")]
-    [InlineData("ilm-harm", "warning: .*by-attribute.json line 1: in the phase warm, no planned node .*data=warm")]
+    [InlineData("ilm-harm", "warning: .*by-attribute.json line 1: in the phase warm, no node .*data=warm")]
     [InlineData("ilm-harm", "warning: .*app.json line 1: .*neither a data stream nor index.lifecycle.rollover_alias")]
     [InlineData("slm-in-use", @"\A\z")]
     [InlineData("builtin-retention", "refused: .*logs is built in → .*component-templates/logs@custom.json")]
@@ -74,7 +74,7 @@ public sealed class FitTests : IDisposable
     }
 
     [Theory]
-    [InlineData("routing.allocation.require.box: big", "refused: .*no planned node in the index's tier matches")]
+    [InlineData("routing.allocation.require.box: big", "refused: .*no node in the index's tier would match")]
     [InlineData("routing.allocation: {require.box: big, include._tier_preference: data_warm}", @"\A\z")]
     [InlineData("routing.allocation.include._tier_preference: data_cold", "refused: .*is in the tier data_cold")]
     [InlineData("routing.allocation.include._tier_preference: 'data_cold,data_warm'", @"\A\z")]
@@ -135,8 +135,8 @@ public sealed class FitTests : IDisposable
 
     [Theory]
     [InlineData("warm: {actions: {allocate: {require: {box: big}}}}", @"\A\z")]
-    [InlineData("warm: {actions: {allocate: {require: {box: big}}, migrate: {enabled: false}}}", "phase warm, no planned")]
-    [InlineData("cold: {actions: {allocate: {exclude: {box: big}}}}", "in the phase cold, no planned node")]
+    [InlineData("warm: {actions: {allocate: {require: {box: big}}, migrate: {enabled: false}}}", "phase warm, no node")]
+    [InlineData("cold: {actions: {allocate: {exclude: {box: big}}}}", "in the phase cold, no node")]
     [InlineData("cold: {actions: {allocate: {number_of_replicas: '0'}}}", "the phase cold removes all replicas")]
     [InlineData("warm: {actions: {allocate: {number_of_replicas: 5}}}", "only 3 of a shard's 6 copies")]
     [InlineData("warm: {actions: {allocate: {total_shards_per_node: 1}}}", "phase warm, .*3 of an index's 4 primary")]

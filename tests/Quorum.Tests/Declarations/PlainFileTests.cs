@@ -119,7 +119,7 @@ public sealed class PlainFileTests : IDisposable
     }
 
     [Theory]
-    [InlineData("keep.production", "applies to all profiles, under the name keep.production → did you mean prod?")]
+    [InlineData("keep.production", "applies to all profiles, and its definition is named keep.production → did you mean prod?")]
     [InlineData("keep.stage", "did you mean staging?")]
     [InlineData("keep.dev", "the profiles are local, prod, staging")]
     [InlineData("keep.products", null)]

@@ -33,7 +33,7 @@ public sealed class ImageCaseTests : IDisposable
 
         Assert.Collection(
             refusal.Split(Environment.NewLine),
-            line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.access_key: .*Docs keystore", line),
+            line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.access_key, .*Docs keystore", line),
             line => Assert.Matches("^images.*only from its keystore → .*keystore/s3.client.other.secret_key", line),
             line => Assert.Matches("^warning: .*in clear.* → .*keystore/xpack.*.ldap.staff.secure_bind_password", line));
         Assert.DoesNotMatch("(?i)not-?a-?real", refusal);

@@ -24,8 +24,8 @@ public sealed class KibanaFolderTests : IDisposable
 
         Assert.Collection(
             warnings,
-            line => Assert.Matches("line 1: .*in clear.* → .* kibana/keystore/xpack.actions.proxyUrl:", line),
-            line => Assert.Matches("line 2: .*in clear.* → .* kibana/keystore/xpack.fleet.registryProxyUrl:", line),
+            line => Assert.Matches("line 1: .*in clear.* → .* kibana/keystore/xpack.actions.proxyUrl,", line),
+            line => Assert.Matches("line 2: .*in clear.* → .* kibana/keystore/xpack.fleet.registryProxyUrl,", line),
             line => Assert.Contains("line 3: the comment with elasticsearch.password", line));
         Assert.DoesNotContain("MadeUp", string.Concat(warnings));
     }
@@ -58,7 +58,7 @@ public sealed class KibanaFolderTests : IDisposable
 
     [Theory]
     [InlineData("a: 1 # a.password: hunter2", "line 1: the comment with a.password")]
-    [InlineData("xpack.fleet.outputs:\n- id: a\n  password: hunter2", "keystore/xpack.fleet.outputs.0.password:")]
+    [InlineData("xpack.fleet.outputs:\n- id: a\n  password: hunter2", "keystore/xpack.fleet.outputs.0.password,")]
     [InlineData("a: &word hunter2\nb.password: *word", "b.password")]
     [InlineData("a: &ours { port: 80 }\nserver: { <<: *ours }", "server.port")]
     [InlineData("a: &a [*a]", "line 1")]

@@ -26,9 +26,9 @@ public sealed class LoginSettingsTests : IDisposable
     [Fact]
     public void Realms_OfTheCase_AreAllRefusedAtOnce() => Assert.Collection(
         _folder.Take("realms").Refusal().Split(Environment.NewLine),
-        line => Assert.Matches(@"yml line 13: .*native1\.enabled would lock out Quorum's users", line),
-        line => Assert.Matches(@"yml line 14: .*file1\.enabled would lock out .*rescue login", line),
-        line => Assert.Matches(@"yml line 15: .*reserved_realm\.enabled would lock out the user elastic", line));
+        line => Assert.Matches(@"yml line 13: .*native1\.enabled is false, which would lock out Quorum's users", line),
+        line => Assert.Matches(@"yml line 14: .*file1\.enabled is false, which would lock out .*rescue login", line),
+        line => Assert.Matches(@"yml line 15: .*reserved_realm\.enabled is false, which would lock out the user elastic", line));
 
     [Fact]
     public void Lock_InEverySpelling_IsRefusedWithWhoIsLockedOut()
@@ -40,7 +40,7 @@ public sealed class LoginSettingsTests : IDisposable
                 using var folder = new TeamFolder().Write(TeamFolder.Yml, yml).Steps(steps);
 
                 var refusal = Record.Exception(folder.Read)?.Message ?? $"accepted: {yml} {steps}";
-                Assert.Matches($@"line \d+: {name} would lock out .*{who}", refusal);
+                Assert.Matches($@"line \d+: {name} is {value}, which would lock out .*{who}", refusal);
             }
         }
     }

@@ -165,7 +165,7 @@ public sealed class MovePlanTests
         Assert.Matches("^shop: an alias or a data stream has that name", Reported(alias));
         Assert.Matches("block was removed on this cluster, so [^;]*; add the write block again", Reported(lifted));
         Assert.Matches(
-            "block was removed on this cluster, so [^;]*; .*on this cluster, delete it",
+            "block was removed on this cluster, so [^;]*; .*this cluster has under that name, delete it",
             Reported(With(lifted, Earlier with { Writes = null })));
         Assert.Matches("one of its shards does not respond", Reported(silent));
         Assert.Matches("from a newer snapshot", Reported(With(Moved(Plan("shop")), Earlier with { Taken = 3 })));
@@ -228,7 +228,7 @@ public sealed class MovePlanTests
     }
 
     [Theory]
-    [InlineData("wages", "^wages: the old cluster's login has no permission to see it")]
+    [InlineData("wages", "^wages: your login for the old cluster has no permission to see it")]
     [InlineData("left-out", "^$")]
     [InlineData("partial-.ds-logs-2026.01.01-000001", "^$")]
     public void Original_ThatTheLoginMayNotSee_StopsTheLastRoundIfItIsToMove(string index, string expected)

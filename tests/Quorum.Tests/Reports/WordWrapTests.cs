@@ -36,7 +36,7 @@ public sealed class WordWrapTests
         {
             var text = string.Concat(pieces);
             Assert.Equal(WordsOf(text), WordsOf(WordWrap.Apply(text, width)));
-        }, iter: 2000);
+        }, iter: 2000, threads: 1);
 
         static string[] WordsOf(string text) => text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
     }

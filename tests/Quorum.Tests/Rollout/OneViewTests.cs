@@ -37,7 +37,7 @@ public sealed class OneViewTests
     [Theory]
     [InlineData("ours", "b", 2, null)]
     [InlineData(null, "b", 2, null)]
-    [InlineData("another", "b", 2, "the responses come from different clusters: ours, another")]
+    [InlineData("another", "b", 2, "the responses come from different clusters, with the UUIDs ours, another")]
     [InlineData("ours", null, 2, "there is no elected master")]
     [InlineData("ours", "a", 2, "the cluster's responses disagree: the elected master is not in the list of nodes")]
     [InlineData("ours", "b", 3, "the cluster's responses disagree on the number of nodes: 2 and 3")]

@@ -17,7 +17,7 @@ public sealed class ReshapePlanTests
             new Reshaped("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), "holds 300 GiB, but only 285 GiB would fit"),
         ["the room is in another tier"] = (
             new Reshaped("*1:mh *2:h> *3:w").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50, SlotRoles.Hot),
-            "tier data_content and data_hot holds 300 GiB"),
+            "tier data_content/data_hot holds 300 GiB"),
         ["new slots bring the room"] = (new Reshaped("*1:md *2:d> *3:>d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), null),
         ["a full tier loses nothing"] = (new Reshaped("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
         ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] is 90 GiB, but no disk"),
@@ -125,7 +125,7 @@ public sealed class ReshapePlanTests
     {
         var refusals = new Reshaped("*1:mw *2:h>").Shard("a2 b2", 1, SlotRoles.Hot).Plan().Refusals;
 
-        Assert.Equal("keep a group with the role data_hot", refusals.Single(refusal => refusal.Name == "tier-vanishes").WayOut);
+        Assert.Equal("keep a node group with the role data_hot", refusals.Single(refusal => refusal.Name == "tier-vanishes").WayOut);
     }
 
     [Fact]

@@ -84,7 +84,8 @@ public sealed class RuleTests
 
         ("copy-outside-set", A2, c => c with { Shards = [Started(1, 1, 3)] }, ""),
         ("copy-outside-set", SlotSet.Of(0, 1), c => c with { Shards = [Started(1, 0, 1)] },
-            "[logs][7] has no started copy outside the slots that would restart: it is on es-a1, es-a2"),
+            "[logs][7] has no started copy outside the slots that would restart, so it would be unavailable. "
+                + "The shard is on es-a1, es-a2"),
         ("copy-outside-set", A2, c => c with { Shards = [Started(1, 1)] }, "[logs][7]"),
         ("copy-outside-set", A2, c => c with { Shards = [Shard(1, (-1, CopyState.Unassigned, false))] }, ""),
         ("copy-outside-set", A2, c => c with { Shards = [Beside(CopyState.Started, inSync: false)] }, "[logs][7]"),
@@ -128,7 +129,8 @@ public sealed class RuleTests
             "2 of 3 voters would be down (es-a1 among them), which leaves no majority"),
         ("voters-under-half", SlotSet.Of(0), c => c with { Joined = c.Joined - SlotSet.Of(2), ForeignVoters = 1 }, "2 of 4 voters"),
         ("voters-under-half", SlotSet.Of(0), c => c with { AbsentVoters = 1 }, "2 of 4 voters"),
-        ("voters-under-half", SlotSet.Of(0), c => c with { Voters = SlotSet.Of(2, 4), ForeignVoters = 1 }, "has only 2 of 3 voters"),
+        ("voters-under-half", SlotSet.Of(0), c => c with { Voters = SlotSet.Of(2, 4), ForeignVoters = 1 },
+            "has only 2 of the expected 3 voters"),
         ("voters-under-half", SlotSet.Of(0), c => c with { Joined = c.Joined - SlotSet.Of(4), Voters = SlotSet.Of(2) }, ""),
 
         ("no-snapshot-running", A2, c => c with { SnapshotsInFlight = 1 }, "1 snapshot"),

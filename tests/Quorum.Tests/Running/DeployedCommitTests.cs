@@ -66,7 +66,7 @@ public sealed class DeployedCommitTests : IDisposable
         Clone("--depth", "1");
 
         Assert.Contains("shallow", WhyUnknown(deployed, Theirs), StringComparison.Ordinal);
-        Assert.Contains("without git", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
+        Assert.Contains("no git history", WhyUnknown(deployed, _folder.Path), StringComparison.Ordinal);
         Assert.Null(DeployedCommit.Of(_folder.Path, OnAWorkstation));
     }
 

@@ -16,8 +16,8 @@ namespace Quorum.Tests.Running;
 public sealed class LostConnectionTests
 {
     private const string NoCredentials =
-        "AWS was not called: there are no AWS credentials: "
-            + "none were found in the environment, a profile, a web identity or the instance metadata.";
+        "AWS was not called: there are no AWS credentials. "
+            + "The AWS SDK checked the environment, the AWS profile, web identity and the instance metadata.";
 
     private static readonly QuorumSettings Local = TaskDefinitionTests.Settings(CloudKind.Local) with { Profile = "local" };
 

@@ -14,7 +14,7 @@ public sealed class WriteProbeTests
     {
         var finding = await RunAsync();
         Assert.Equal(
-            (Verdict.Pass, "20 documents written, read and searched on 2 copies (es-a1, es-b1), one deleted"),
+            (Verdict.Pass, "20 documents written, read and searched on 2 copies (es-a1, es-b1); deleting a document also worked"),
             (finding.Verdict, finding.Evidence));
         Assert.Empty(_cluster.Indices);
     }
@@ -46,7 +46,7 @@ public sealed class WriteProbeTests
     public async Task Probe_WithOneCopyOnly_Fails()
     {
         _cluster.CopiesIn = ["a"];
-        Assert.Contains("1 started copies, expected 2", (await RunAsync()).Evidence);
+        Assert.Contains("only 1 of the test index's 2 shard copies started", (await RunAsync()).Evidence);
     }
 
     [Fact]

@@ -101,9 +101,9 @@ public sealed class SmokeCheckTests
         new(
             "no awareness",
             "allocation-awareness",
-            $"es-b1: {Aware}attributes is not zone",
+            $"es-b1: {Aware}attributes does not include zone",
             s => B1(s, node => node.With($"{Aware}attributes", "rack"))),
-        new("awareness overruled for the whole cluster", "allocation-awareness", $"es-a1: {Aware}attributes is not zone",
+        new("awareness overruled for the whole cluster", "allocation-awareness", $"es-a1: {Aware}attributes does not include zone",
             s => s with { Settings = Healthy.Settings($"{Aware}attributes", "rack") }),
         new("a zone not forced", "allocation-awareness", "lacks zc", s => B1(s, node => node.With($"{Aware}force.zone.values", "za,zb"))),
         new("disk at 91 %", "disk-below-low-watermark", "es-c1 uses 91 %", s => s with { Stats = Healthy.Stats(91) }),

@@ -32,7 +32,7 @@ public sealed class TestAlarmTests : LabScenario
 
         await ConfirmAsync(Ann);
         Assert.Contains($"alarm-mails: {Bob} has not confirmed", await FailureAsync(new VerifyCommand().RunOnAsync(workflow)));
-        Assert.Contains($"went to {Ann}: {Bob} has not confirmed", await FailureAsync(new TestAlarmCommand().RunOnAsync(workflow)));
+        Assert.Contains($"went to {Ann}, but {Bob} has not confirmed", await FailureAsync(new TestAlarmCommand().RunOnAsync(workflow)));
         Assert.Equal((1, 0), (AlarmsOf(Ann), AlarmsOf(Bob)));
 
         await ConfirmAsync(Bob);

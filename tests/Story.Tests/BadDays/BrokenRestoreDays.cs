@@ -57,7 +57,7 @@ internal static class BrokenRestoreDays
         })
         {
             OnRealNodes = true,
-            Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish notes\["],
+            Prints = ["problem: .*(restore of notes|RestoreData).* is not finished", @"Finish the repair of notes\["],
             Afterwards = RequireRepairedAsync,
         },
         new("released-refill", "an earlier release died in a refill, and a client has written since", HalfRefillAsync)

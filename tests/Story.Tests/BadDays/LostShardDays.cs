@@ -55,7 +55,7 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"loses +every write and delete in notes\[.*, permanently", "and its other shards kept their"],
+            Prints = [@"loses +every write and delete in notes\[.*, permanently", "and the index's other shards kept their"],
             Afterwards = RequireRepairedAsync,
         },
         new("rolled-over-lost", "an index loses its only shard after it was rolled over", async lab =>

@@ -21,9 +21,9 @@ internal static class RollDays
         {
             Prints =
             [
-                "a slot could not keep its shards",
+                "the new settings would force shards off a slot",
                 "halted: .* would not match index.routing.allocation.require.box=old",
-                "cannot take books any more",
+                "cannot take shards of books any more",
                 "runs the earlier revision again",
             ],
         },
@@ -37,7 +37,7 @@ internal static class RollDays
             [
                 "cancel the drain of es-a2, es-b2, es-c2",
                 "es-a2, es-b2, es-c2 will stay",
-                "cleared the temporary exclusions left by an interrupted change of slots",
+                "cleared the node exclusions left by an interrupted change of slots",
             ],
             NeverPrints = ["will leave", "nothing to roll"],
         },

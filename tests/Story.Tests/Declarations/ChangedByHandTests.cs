@@ -14,9 +14,9 @@ public sealed class ChangedByHandTests : LabScenario
     private DeclaredCluster Cluster => field ??= new(Lab);
 
     [Theory]
-    [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of till-a is not the one in SSM")]
-    [InlineData(Till, """{"roles":["superuser"]}""", "till-a was replaced by hand")]
-    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "till-a was replaced")]
+    [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of its Elasticsearch user till-a is not the one in SSM")]
+    [InlineData(Till, """{"roles":["superuser"]}""", "its Elasticsearch user till-a was overwritten by hand")]
+    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "its Elasticsearch user till-a was overwritten")]
     [InlineData(Till, null, "it was deleted by hand")]
     public async Task User_ChangedByHand_IsNamedAndRepaired(string path, string? body, string why)
     {
@@ -43,8 +43,8 @@ public sealed class ChangedByHandTests : LabScenario
             $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
 
         Assert.Matches(
-            $"leave user till: till-a was disabled by hand.* Curl {Till}/_enable", await Cluster.PlanAsync());
-        Assert.StartsWith("user till: till-a was disabled by hand", (await Cluster.DriftAsync()).ForTheIssue);
+            $"leave user till: its Elasticsearch user till-a was disabled by hand.* Curl {Till}/_enable", await Cluster.PlanAsync());
+        Assert.StartsWith("user till: its Elasticsearch user till-a was disabled by hand", (await Cluster.DriftAsync()).ForTheIssue);
         Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf("till-a was disabled"));
         Assert.False(await Cluster.CanLogInAsync("till"));
 

@@ -53,7 +53,7 @@ public sealed class ClusterFilesTests : LabScenario
         {
             Beside = [("ilm/jaeger-test-policy.yml", "policy: {phases: {}}")],
         },
-        ["small/ssm-size"] = Refused("table.json line 1: the .* too large to send: its packed size is .* can carry at most 48 KiB") with
+        ["small/ssm-size"] = Refused("table.json line 1: the .* too large to send: its size .* is .* can carry at most 48 KiB") with
         {
             Options = ["--cluster-access", "ssm"],
         },

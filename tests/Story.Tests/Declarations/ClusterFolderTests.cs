@@ -175,7 +175,9 @@ public sealed class ClusterFolderTests : LabScenario
         await PutAsync("/_security/role/watcher", """{"cluster":["all"]}""");
         Write("cluster/roles/intern.yml", "cluster: [monitor]");
         Write("cluster/users.yml", _page.Files["cluster/users.yml"] + "bob: {roles: [watcher], initial_password: 'ssm:secrets/bob'}");
-        Assert.Contains("update role watcher: it was changed in the cluster\n    cluster: all → monitor\n", (await PlanAsync()).Declared);
+        Assert.Contains(
+            "update role watcher: it was changed in the cluster, and is reset to match its file\n    cluster: all → monitor\n",
+            (await PlanAsync()).Declared);
         var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
         Assert.Contains("secrets/bob is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);

@@ -129,7 +129,8 @@ public sealed class NodeAsJudgeTests : LabScenario
 
         await File.WriteAllTextAsync(plugins, before);
         Assert.Contains(
-            "warning: the running nodes reject a definition, but may accept it after this deployment: cluster/index-templates/odd.yml",
+            "warning: the running nodes reject a definition, but may accept it with this deployment's new image or settings: "
+                + "cluster/index-templates/odd.yml",
             plan);
     }
 
@@ -196,6 +197,6 @@ public sealed class NodeAsJudgeTests : LabScenario
         var refused = await Assert.ThrowsAsync<StageException>(() => Cluster.PlanAsync());
 
         await Cluster.SendAsync("/_security/user/kim-b", null);
-        Assert.Contains("needs the Elasticsearch user name kim-b, but somebody created a user of that name by hand", refused.Message);
+        Assert.Contains("needs the name kim-b, but somebody created a user of that name by hand", refused.Message);
     }
 }

@@ -44,7 +44,9 @@ public sealed class SynonymsAndScriptsTests : LabScenario
 
         await Cluster.SendAsync(Set, Rules(29));
         Assert.StartsWith("synonym set shop-words: it was changed by hand", (await Cluster.DriftAsync()).ForTheIssue);
-        Assert.Equal("update synonym set shop-words: it was changed in the cluster\n    + tv, channel30\n", await Cluster.PlanAsync());
+        Assert.Equal(
+            "update synonym set shop-words: it was changed in the cluster, and is reset to match its file\n    + tv, channel30\n",
+            await Cluster.PlanAsync());
         await Cluster.ApplyAsync();
         Assert.Equal("none", (await Cluster.DriftAsync()).ForTheIssue);
 
@@ -107,7 +109,7 @@ public sealed class SynonymsAndScriptsTests : LabScenario
         (string Path, string Text, string Refusal)[] files =
         [
             ("synonyms/a.yml", "{count: 30, synonyms_set: [{synonyms: a}]}", "only 1 of 30 rules"),
-            ("synonyms/b.yml", "synonyms_set: [{synonyms: 'a => b => c'}]", "more than one =>"),
+            ("synonyms/b.yml", "synonyms_set: [{synonyms: 'a => b => c'}]", "more than one \"=>\""),
             ("synonyms/c.yml", "synonyms_set: [{id: x, synonyms: a}, {id: x, synonyms: b}]", "would be overwritten"),
             ("synonyms/d.yml", "synonyms_set: ['a, b', null]", "a rule is not an object"),
             ("scripts/e.yml", "{_id: e, found: true, script: {source: '1'}}", "script has no lang"),

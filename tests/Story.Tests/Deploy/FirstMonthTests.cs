@@ -48,7 +48,7 @@ public sealed class FirstMonthTests : LabScenario
     {
         Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
 
-        Assert.Matches("^Warning: .*they also keep shards meant for data_warm", (await Lab.MustAsync(command)).Output);
+        Assert.Matches("^Warning: .*these slots also keep shards meant for data_warm", (await Lab.MustAsync(command)).Output);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class FirstMonthTests : LabScenario
     {
         Lab.Set("NodeGroups", $$"""{"data":{{data}},"warm":{"Roles":"data_warm"} }""");
 
-        Assert.Equal(isWarned, (await Lab.MustAsync("Plan")).Output.Contains("they also keep shards meant for data_warm"));
+        Assert.Equal(isWarned, (await Lab.MustAsync("Plan")).Output.Contains("these slots also keep shards meant for data_warm"));
     }
 
     [Theory]
@@ -176,7 +176,7 @@ public sealed class FirstMonthTests : LabScenario
         var plan = (await Lab.MustAsync("Plan")).Output;
         await Lab.MustAsync("Deploy");
 
-        Assert.Contains("start a task with 12 GiB, then stop the old task with 2 GiB", plan);
+        Assert.Contains("start a task with 12 GiB of memory, then stop the old task with 2 GiB", plan);
         Assert.Contains("kibana-balancer: idleTimeout", plan);
         Assert.DoesNotContain("closes a request", plan);
         using var aws = new AwsClients(Lab.Settings);

@@ -33,7 +33,7 @@ public sealed class NewAccountTests : LabScenario
         // A slot's instance now acts as the bastion, but has no permission to read the superuser's password.
         var failure = await Assert.ThrowsAsync<AfterRollException>(() => Lab.DeployAsync(ThroughSsm));
 
-        Assert.StartsWith("The roll is done, but Quorum's users and roles are not checked.", failure.Message);
+        Assert.StartsWith("The roll is done, but Quorum's users and roles could not be checked or updated.", failure.Message);
         Assert.Contains("cannot read an SSM parameter", failure.Message);
     }
 
@@ -59,7 +59,7 @@ public sealed class NewAccountTests : LabScenario
         // No node is running, so Quorum cannot create Kibana's service token.
         var failure = await Assert.ThrowsAnyAsync<StageException>(() => cluster.Kibana!.DeployAsync(task, Lab.Quiet, default));
 
-        Assert.StartsWith("The roll is done, but Kibana is not deployed.", new AfterRollException(failure).Message);
+        Assert.StartsWith("The roll is done, but Kibana's deployment did not finish.", new AfterRollException(failure).Message);
     }
 
     [Fact]

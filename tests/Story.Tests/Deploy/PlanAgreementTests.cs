@@ -97,7 +97,7 @@ public sealed class PlanAgreementTests
 
         var plan = await lab.MustAsync("Plan --slot-instance-type r6i.xlarge");
 
-        Assert.Contains("es-c1: for an instance of the new type, and for the new image", plan.Output);
+        Assert.Contains("es-c1: for the new instance type, and for the new image", plan.Output);
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class DestroyTests : LabScenario
             Assert.Equal("DescribeServices", requests.All.Last(sent => sent.Service == "ecs").Operation);
         }
         var destroyed = await Assert.ThrowsAsync<StageException>(Lab.StatusAsync);
-        Assert.Matches("was destroyed. Destroy kept .* would still cost money: .*es-a1-data", destroyed.Message);
+        Assert.Matches("was destroyed. Destroy kept .* still cost money in a real AWS account: .*es-a1-data", destroyed.Message);
 
         await Lab.DeployAsync();
         Assert.Equal(2, await Lab.StartedCopiesAsync("kept"));

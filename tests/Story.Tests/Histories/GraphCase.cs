@@ -83,7 +83,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
         Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
         if (run.Succeeded) return;
 
-        Require(_rejected is not null && run.Output.Contains("rejected: "), $"a team that only merges was stopped: {run.Output}");
+        Require(_rejected is not null && run.Output.Contains("  rolled back: "), $"a team that only merges was stopped: {run.Output}");
         await lab.MustAsync(PrintedAdvice.First(run.Output, "revert or correct")!.Commands[0]);
         (_rejected, _mayHaveRejected) = (null, false);
     }

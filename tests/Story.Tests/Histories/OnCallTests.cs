@@ -254,7 +254,7 @@ public sealed class OnCallTests : LabScenario
 
         var said = (await Lab.MustAsync("Deploy")).Output;
 
-        Assert.Contains("a release of Quorum before 1.3.0 has deployed since the last run", said);
+        Assert.Contains("somebody deployed with a release of Quorum before 1.3.0", said);
         Assert.Contains($"will restore: MetricAlarm {alarm.Name}", said);
         Assert.DoesNotContain("before 1.3.0", (await Lab.MustAsync("Deploy")).Output);
     }

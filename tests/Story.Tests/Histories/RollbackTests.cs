@@ -41,7 +41,7 @@ public sealed class RollbackTests : LabScenario
             var refused = await Crew.InTheJobAsync(command);
 
             Assert.False(refused.Succeeded, refused.Output);
-            Assert.Matches($"(?s)rejected: {Recovery}.*new: {Queue}.*--allow rolled-back", refused.Output);
+            Assert.Matches($"(?s)  rolled back: {Recovery}.*new: {Queue}.*--allow rolled-back", refused.Output);
         }
 
         Assert.Equal(tasks, await Lab.TasksAsync());
@@ -255,7 +255,7 @@ public sealed class RollbackTests : LabScenario
         await Lab.MustAsync("Rollback");
 
         Assert.Contains("ran with certificates that have been rotated since (/tls/1/es-", refused.Output);
-        Assert.Contains("deploy the version or configuration that you want back", refused.Output);
+        Assert.Contains("deploy the configuration that you want back", refused.Output);
         Assert.Equal(good, await DigestAsync());
     }
 

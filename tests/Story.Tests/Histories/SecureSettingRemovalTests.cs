@@ -42,7 +42,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
 
         Assert.Contains($"restart es-a1, es-b1, es-c1: for the changed keystore: {Setting}", plan.Output);
         Assert.Null(Parameters.Find(Parameter));
-        Assert.Contains("every slot already runs its revision", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains("every slot already runs the intended task definition", (await Lab.MustAsync("Deploy")).Output);
         Assert.All(Lab.Slots(await Lab.StatusAsync()), slot => Assert.Equal(good, slot.Digest));
     }
 
@@ -68,7 +68,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
         Assert.Matches("Keystore +Unchanged", (await Lab.MustAsync(Remove)).Output);
         Assert.Matches("Keystore +Changed", (await Lab.MustAsync(Store)).Output);
 
-        Assert.Contains("every slot already runs its revision", (await Lab.MustAsync("Deploy")).Output);
+        Assert.Contains("every slot already runs the intended task definition", (await Lab.MustAsync("Deploy")).Output);
         Assert.NotNull(Parameters.Find(Parameter));
     }
 

@@ -83,7 +83,7 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
 
         new TeamsBalancer(Lab).CreateUnfitGroup();
 
-        Assert.Matches("not ip; .*not HTTP; .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
+        Assert.Matches("be ip but .*be HTTP but .*vpc-other.*no load balancer.*returns a redirect", await FailsAsync("deploy", "Deploy"));
         Assert.Equal(tasks, await Lab.TasksAsync());
     }
 

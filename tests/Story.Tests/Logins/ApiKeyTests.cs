@@ -123,7 +123,7 @@ public sealed class ApiKeyTests : LabScenario
 
         var refusal = await Assert.ThrowsAsync<StageException>(() => logins.RunAsync([.. application, "--login-action", "retire"]));
 
-        Assert.StartsWith("Nothing was retired", refusal.Message);
+        Assert.Matches("^The previous login of [^ ]+ was not deleted", refusal.Message);
         var present = await logins.KeyAsync("wiki");
         Assert.Equal((200, 200), (await logins.StatusAsync(former), await logins.StatusAsync(present)));
         Assert.Equal(401, await logins.StatusAsync(unpublished));

@@ -43,7 +43,7 @@ internal sealed class MoveCases(Lab lab, string index)
         await lab.SendAsync("POST", $"/{index}/_close");
         await InterruptAndFinishAsync($"{Round(2)} --move-last", at: "restoring");
         await PutAsync(5, "here");
-        await RefusedAsync(lab, $"{Round(2)} --move-last", "is not part of an unfinished move from this source");
+        await RefusedAsync(lab, $"{Round(2)} --move-last", "overwrites only indices that the current move copied");
         await RequireAsync($"{index}-now", $"{Second} 5=here");
 
         await lab.SendAsync("DELETE", $"/{index}");

@@ -154,7 +154,8 @@ public sealed class TwoClusterTests : IAsyncLifetime
         _old.Login.Variables[OldLogin.User] = "mover";
         _old.Login.Variables[OldLogin.Password] = "a-long-password";
 
-        await RefusedAsync("--move-last", "wages: the old cluster's login has no permission to see it", "synonym sets were not compared");
+        await RefusedAsync(
+            "--move-last", "wages: your login for the old cluster has no permission to see it", "synonym sets were not compared");
 
         Assert.Equal(1, (int)(await _lab.GetAsync("/wages/_count"))["count"]!);
     }

@@ -167,7 +167,7 @@ public sealed class OutageRecoveryTests : LabScenario
 
         Lab.PutOption("zoneLetters", "a,e,d");
         Assert.False((await Lab.RunAsync("ProvisionInfra --allow es-c1-data+es-b1-data")).Succeeded);
-        Assert.Contains("addresses to keep only one undeclared zone", Lab.Printed);
+        Assert.Contains("address space for only one old zone", Lab.Printed);
 
         Lab.PutOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy --allow es-c1-data");

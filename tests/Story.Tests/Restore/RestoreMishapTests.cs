@@ -143,7 +143,7 @@ public sealed class RestoreMishapTests : LabScenario
         var run = await Lab.MustAsync("RestoreData");
 
         Assert.Contains("tidy", await Lab.SendAsync("GET", "/_ingest/pipeline/tidy"));
-        Assert.Contains("The replaced state is kept in snapshot quorum-before-restore", run.Output);
+        Assert.Contains("The cluster's state from before the restore is kept in snapshot quorum-before-restore", run.Output);
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class BusyClusterTests : LabScenario
         var said = rollback.Output.ReplaceLineEndings(" ");
         Assert.Equal("PARTIAL", second);
         Assert.Contains("although a running snapshot will then lack shards", said);
-        Assert.Contains("snapshot second lacks shards, so the complete snapshot quorum-after-roll-", said);
+        Assert.Contains("snapshot second did not save all shards, so the complete snapshot quorum-after-roll-", said);
         Assert.Matches("snapshot-age.*quorum-after-roll-", said);
 
         await File.WriteAllTextAsync(Lab.ConfigPath, good);

@@ -33,7 +33,7 @@ public sealed class RefreshInstancesTests : LabScenario
         Assert.Equal(StageResult.Changed, deployed["ProvisionInfra"].Result);
         Assert.Equal(StageResult.Unchanged, deployed["RollService"].Result);
         var told = Assert.Single(deployed["RollService"].Next);
-        Assert.StartsWith("6 slots on an instance launched before", told, StringComparison.Ordinal);
+        Assert.Matches(@"^6 slots \([^)]+\) have an outdated AMI", told);
         Assert.Contains("./build.sh RefreshInstances", told, StringComparison.Ordinal);
         Assert.Equal(tasks, await Lab.TasksAsync());
 

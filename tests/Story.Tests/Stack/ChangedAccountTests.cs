@@ -142,7 +142,7 @@ public sealed class ChangedAccountTests : CompanyScenario
         {
             var said = (await Lab.MustAsync(command)).Output.ReplaceLineEndings(" ");
 
-            Assert.Contains($"every backup in {Lab.Settings.Infra.SnapshotBucket} is lost", said);
+            Assert.Contains($"every snapshot in {Lab.Settings.Infra.SnapshotBucket} is lost", said);
             Assert.Matches("the data of es-a1 is lost.* the other nodes, which have a copy of every shard", said);
         }
 

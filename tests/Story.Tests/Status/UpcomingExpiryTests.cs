@@ -82,7 +82,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
 
         await OpenLastLinkAsync();
 
-        Assert.Matches(@"\(ann@example.org is not subscribed\): ./build.sh ProvisionInfra", await NightAsync());
+        Assert.Matches(@"\(ann@example.org is not subscribed\): run ./build.sh ProvisionInfra", await NightAsync());
         await Lab.MustAsync($"ProvisionInfra {options}");
         Assert.Contains("has not confirmed its subscription): open the link", await NightAsync());
         await OpenLastLinkAsync();

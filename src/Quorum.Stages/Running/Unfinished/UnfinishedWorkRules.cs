@@ -49,7 +49,7 @@ internal static class UnfinishedWorkRules
         new(["RenewDue"], "restarts the remaining slots", FixedProblems.StoppedSlots, FinishedBy("RollService"), AllowsRolls),
         new(["RotateSecrets"], "finishes the same rotation", FixedProblems.RotatedSlots, AllowsRolls),
 
-        new(["WipeSlot"], "wipes the slot, unless it has joined in the meantime", FixedProblems.WipedSlot, AllowsRolls),
+        new(["WipeSlot"], "wipes the slot, unless its node has rejoined the cluster", FixedProblems.WipedSlot, AllowsRolls),
 
         new(["StartSlots"], "starts the remaining slots", FixedProblems.Nothing, AllowsRolls),
 
@@ -61,7 +61,7 @@ internal static class UnfinishedWorkRules
 
         new(["Snapshot"], "takes a new snapshot", FixedProblems.Nothing, FinishedBy("Snapshot"), AllowsDrills),
 
-        new(["RestoreDrill"], "deletes the copy and repeats the drill", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
+        new(["RestoreDrill"], "deletes the restored copy, starts over", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
 
         new(["RestoreData"], "restores what is left", FixedProblems.LostData,
             DroppedBy("RestoreData").If("it restores all the same indices under the same names", Overlaps.CoversTheRestore),
@@ -105,7 +105,7 @@ internal static class UnfinishedWorkRules
     /// so it refuses the actions "rotate" and "retire".
     /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
-        Refuses(command).If("it rotates or retires the same login", Overlaps.RotatesTheLogin),
+        Refuses(command).If("its action is `rotate` or `retire`, for the same login", Overlaps.RotatesTheLogin),
         DroppedBy(command).If("it removes the same login, or changes it while no rotation is unfinished", Overlaps.ReplacesTheLogin),
         AllowsDrills);
 

@@ -43,7 +43,7 @@ public sealed class DirectAccessTests
     }
 
     [Theory]
-    [InlineData("another CA", "is from a CA that is not in the ca-certificate parameter (CN=another CA)")]
+    [InlineData("another CA", "is from a CA (CN=another CA) that is not in the SSM parameter ca-certificate")]
     [InlineData("another name", "does not match the host name")]
     [InlineData("expired", "the node's certificate expired on 20")]
     [InlineData("the system's CAs", "certificate chain")]

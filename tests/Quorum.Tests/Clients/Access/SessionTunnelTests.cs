@@ -58,7 +58,7 @@ public sealed class SessionTunnelTests : IDisposable
             ],
             await ChooseAsync(null));
         Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(""), new InvalidDocumentException("none"))));
-        Assert.Contains("ssm:StartSession with q-tunnel is not allowed", Assert.Single(await ChooseAsync(Plugin(""), denied)));
+        Assert.Contains("not call ssm:StartSession with the SSM document q-tunnel", Assert.Single(await ChooseAsync(Plugin(""), denied)));
         Assert.False(File.Exists(At("arguments")));
     }
 

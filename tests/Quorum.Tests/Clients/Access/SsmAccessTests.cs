@@ -180,7 +180,7 @@ public sealed class SsmAccessTests : IDisposable
         File.Delete(Path.Combine(_folder, "_quorum_x_elastic-password"));
         using var node = new ScriptedNode(200, Answers.Root);
         var e = await Assert.ThrowsAsync<ElasticsearchException>(() => Client(node).CreateDocumentAsync("i", "1", "{}", default));
-        Assert.Contains("its role cannot read an SSM parameter", e.Reason);
+        Assert.Contains("the bastion's role cannot read an SSM parameter", e.Reason);
         Assert.Empty(node.Requests);
     }
 

@@ -8,7 +8,7 @@ public sealed class PendingTaskTests
 
     [Theory]
     [InlineData(0, null)]
-    [InlineData(7, "the oldest of 7 in the queue: 120 s")]
+    [InlineData(7, "that has waited longest (of 7 pending): 120 s")]
     public async Task Queue_ThatTheUserMayNotSee_IsReadFromTheHealth(int count, string? expected)
     {
         var health = $$"""{"status":"green","number_of_pending_tasks":{{count}},"task_max_waiting_in_queue_millis":120000}""";

@@ -44,7 +44,7 @@ public sealed class UpgradeObstaclesTests
     {
         var found = await ReadAsync(major, Deprecations, Features);
 
-        Assert.Equal(names, string.Join(", ", found.Indices.Select(each => each.What.Split(' ')[1])));
+        Assert.Equal(names, string.Join(", ", found.Indices.Select(each => each.What.Split(' ')[2])));
         Assert.Equal(major == 9, found.Indices[0].WayOut.Contains("_block/write"));
     }
 
@@ -54,7 +54,7 @@ public sealed class UpgradeObstaclesTests
         var found = await ReadAsync(9, Deprecations, Features);
 
         Assert.Equal(
-            ["cluster_settings: m1. d1", "metrics: m3. d3", "the system indices of security (MIGRATION_NEEDED) are too old"],
+            ["cluster_settings: m1. d1", "metrics: m3. d3", "The system indices of the feature security (MIGRATION_NEEDED) are too old"],
             found.Critical.Select(each => each.What));
         Assert.Null(found.Unread);
     }

@@ -13,7 +13,9 @@ namespace Quorum.Tests.Clients.Pricing;
 
 public sealed class PricesTests : IDisposable
 {
-    private const string Region = "eu-west-2", TheTable = "Quorum's built-in table for us-east-1 as of 2026-07-20, not for eu-west-2";
+    private const string Region = "eu-west-2";
+    private const string TheTable =
+        "Quorum's built-in table for us-east-1 as of 2026-07-20, because the prices for eu-west-2 could not be read";
 
     private static readonly string Gp3 = Offer("EUW2-EBS:VolumeUsage.gp3", "GB-Mo", ("0", "0.0928000000"));
 
