@@ -97,7 +97,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
                 || e.GetBaseException() is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
             {
                 throw new HostStartException(ExitCodes.PortTaken,
-                    $"port {options.Port} on 127.0.0.1 is taken by another program; stop that program, or choose another port with --port");
+                    $"port {options.Port} on 127.0.0.1 is taken by another program; stop that program, or choose another port");
             }
             throw;
         }
@@ -179,7 +179,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unusable($"cannot be created or restricted to the current user ({e.Message}); choose another with --folder");
+            throw Unusable($"cannot be created or restricted to the current user ({e.Message}); choose another folder");
         }
         try
         {
@@ -187,7 +187,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
         }
         catch (UnauthorizedAccessException e)
         {
-            throw Unusable($"cannot be written ({e.Message}); choose another with --folder");
+            throw Unusable($"cannot be written ({e.Message}); choose another folder");
         }
         catch (IOException)
         {

@@ -176,13 +176,14 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     {
         if (pool.Slots.IsEmpty) yield break;
 
-        var why = WhyDataDoesNotFit(pool, all) ?? WhyLargestShardDoesNotFit(pool);
+        var oversizedShard = WhyLargestShardDoesNotFit(pool);
+        var why = WhyDataDoesNotFit(pool, all) ?? oversizedShard;
         if (why is null) yield break;
 
         yield return new(
             "no-room",
             _when + why,
-            WhyLargestShardDoesNotFit(pool) is null
+            oversizedShard is null
                 ? "declare more slots or larger volumes for the tier, or delete data first"
                 : "declare larger volumes for the tier, or delete data first");
     }

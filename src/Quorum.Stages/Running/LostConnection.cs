@@ -27,10 +27,6 @@ public static class LostConnection
             UnauthorizedAccessException denied => MissingAccess.ToFile(denied),
             Pulumi.RunException => new StageException(
                 $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Again}", error),
-            RefusedPortException when error.Message.Contains(RecordStore.OverLimit, StringComparison.Ordinal) => new StageException(
-                $"Quorum cannot save this command's state: {error.Message}",
-                $"if the command selects many indices, select fewer at a time; see what is unfinished with {Advice.Status}",
-                error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
                 $"Elasticsearch refuses the pipeline's password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
@@ -58,7 +54,7 @@ public static class LostConnection
     private static StageException Refused(Exception error) =>
         new(
             $"AWS refused a call: {error.Message}",
-            $"find the missing permission or quota with {Advice.Verify}; then {Advice.Again}",
+            $"if a permission or quota is missing, find it with {Advice.Verify}; then {Advice.Again}",
             error);
 
     private static Remedy RemedyFor(QuorumSettings settings)

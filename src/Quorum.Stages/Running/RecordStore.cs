@@ -18,9 +18,6 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     /// <summary>A standard SSM parameter holds this many bytes.</summary>
     public const int MaxBytes = 4096;
 
-    /// <summary>The text that identifies the error for a record that is too large.</summary>
-    public static readonly string OverLimit = $"bytes, but the limit is {MaxBytes}";
-
     private const int MaxNamesPerCall = 10;
 
     public static bool Fits(string text) => Encoding.UTF8.GetByteCount(text) <= MaxBytes;
@@ -64,7 +61,7 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)
         ? await ssm.WriteAsync(ParameterOf(record), text, overwrite, cancellation)
         : throw new RefusedPortException(
-            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} {OverLimit}");
+            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MaxBytes}");
 
     public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
         $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);

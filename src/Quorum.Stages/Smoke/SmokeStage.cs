@@ -59,7 +59,7 @@ public sealed record SmokeResult(string ClusterName, DateTimeOffset At, TimeSpan
                 ? "The smoke test could not run any of its checks."
                 : string.Join(Environment.NewLine, lines),
             failed.Count == 0
-                ? "run the Status command to check the cluster"
+                ? $"to check the cluster, run {Advice.Status}"
                 : string.Join(Environment.NewLine, failed.Select(check => $"{check.Name}: {check.Remedy}")))
         {
             Evidence = this,

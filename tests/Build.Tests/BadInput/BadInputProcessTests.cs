@@ -50,9 +50,9 @@ public sealed class BadInputProcessTests
     }
 
     [Theory]
-    [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): expected a JSON object, but ")]
-    [InlineData("[]", ".nuke/parameters.json = (unreadable): expected a JSON object, but it holds a JSON array")]
-    [InlineData("", ".nuke/parameters.json = (unreadable): expected a JSON object, but the file is empty")]
+    [InlineData("{ \"Cloud\": ", ".nuke/parameters.json = (unreadable): expected a JSON object: ")]
+    [InlineData("[]", ".nuke/parameters.json = (unreadable): expected a JSON object: it holds a JSON array")]
+    [InlineData("", ".nuke/parameters.json = (unreadable): expected a JSON object: the file is empty")]
     [InlineData("{}", "ZoneCount = (empty): must be set with --zone-count or in .nuke/parameters.json")]
     [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: not a parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)

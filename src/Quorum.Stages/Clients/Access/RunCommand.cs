@@ -50,7 +50,7 @@ internal sealed class RunCommand(
             }
             catch (AmazonServiceException e)
             {
-                if (!AwsFailures.IsTransient(e)) throw Refused($"to return the result of command {commandId}, which may have run", e);
+                if (!AwsFailures.IsTransient(e)) throw Refused($"to return the result of SSM command {commandId}, which may have run", e);
                 isThrottled = IsThrottling(e);
             }
         }
@@ -74,8 +74,8 @@ internal sealed class RunCommand(
             {
                 if (!AwsFailures.IsTransient(awsError))
                     throw e == awsError
-                        ? Refused($"the command ({call.Document})", awsError)
-                        : Refused("the lookup of the bastion's instance", awsError, service: "AWS");
+                        ? Refused($"the SSM command ({call.Document})", awsError)
+                        : Refused("the lookup of the bastion's instance", awsError);
                 if (!IsThrottling(awsError)) throw NotSent(e.Message);
                 if (tries == ThrottledTries)
                     throw new HttpRequestException(
@@ -90,8 +90,8 @@ internal sealed class RunCommand(
     private static string Throttled(string what) =>
         $"Systems Manager throttles {what}: the account sends too many requests in this region. Wait a minute, then {Advice.Again}";
 
-    private static StageException Refused(string what, AmazonServiceException e, string service = "Systems Manager") => new(
-        $"{service} refused {what}: {e.ErrorCode}: {e.Message}",
+    private static StageException Refused(string what, AmazonServiceException e) => new(
+        $"AWS refused {what}: {e.ErrorCode}: {e.Message}",
         e is InvalidDocumentException or InvalidParametersException
             ? $"ask an administrator to create or update the cluster's SSM documents with {Advice.ProvisionInfra}"
             : $"log in with a role that has the permissions listed by {Advice.Docs("ssm-access")}; "

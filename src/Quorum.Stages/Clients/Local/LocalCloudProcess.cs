@@ -121,25 +121,20 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
                 $"The embedded AWS did not respond within {StartLimit.TotalSeconds:0} s on {settings.LocalEndpoint}.{LastLog()}",
                 $"check {Path.GetRelativePath(settings.Root, settings.LocalFolder)}/log.txt, then run again");
         var words = (await process.StandardError.ReadToEndAsync(cancellation)).Trim();
-
-        // Remove the embedded AWS's advice about --port and --folder, because the build does not have these options.
-        words = words
-            .Replace("; stop that program, or choose another port with --port", "", StringComparison.Ordinal)
-            .Replace("; choose another with --folder", "", StringComparison.Ordinal);
         var exitMessage = $"The embedded AWS stopped with exit code {process.ExitCode}: {(words.Length > 0 ? words : LastLog())}";
         if (process.ExitCode == TakenCode) throw new PortTakenException(exitMessage);
 
-        throw new StageException(exitMessage, RemedyFor(process.ExitCode, words));
+        throw new StageException(exitMessage, RemedyFor(process.ExitCode));
     }
 
     // Returns the advice for an embedded AWS that exited during startup.
-    private Remedy RemedyFor(int exitCode, string reason)
+    private Remedy RemedyFor(int exitCode)
     {
         if (exitCode == DamagedCode) return $"run again to start without the damaged part of the state: {Advice.Again}";
-        if (exitCode != FolderCode || reason.Contains("is used by another", StringComparison.Ordinal))
-            return "fix the cause above and run again";
+        if (exitCode != FolderCode) return "fix the cause above and run again";
 
-        return $"make {Path.GetRelativePath(settings.Root, settings.LocalFolder)} writable for this user and run again";
+        var folder = Path.GetRelativePath(settings.Root, settings.LocalFolder);
+        return $"make {folder} writable for this user, or stop the process that is using it; then run again";
     }
 
     /// <summary>

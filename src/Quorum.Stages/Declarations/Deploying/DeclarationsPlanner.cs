@@ -36,7 +36,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
         var simulationWarnings = await JudgeRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
-        return new([.. set.Lines(), .. notCompared], [.. Warnings(content), .. simulationWarnings], set.Acts);
+        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.Acts) { Skipped = notCompared };
     }
 
     /// <summary>
@@ -75,7 +75,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (declared.Count == 0) return DeclaredPlan.Empty;
 
         var steps = declared.Select(definition => $"apply {definition.Id}");
-        return new([.. steps, $"not compared: {why}"], [.. WarningsWithoutCluster(isNew)], Changes: true);
+        return new([.. steps], [.. WarningsWithoutCluster(isNew)], Changes: true) { Skipped = [$"not compared: {why}"] };
     }
 
     /// <summary>

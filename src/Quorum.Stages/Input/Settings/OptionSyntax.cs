@@ -18,7 +18,7 @@ internal static class OptionSyntax
 
     private static string ToJson(string value, ValueForm form)
     {
-        if (form.IsList) return $"[{Words.List(value.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(Quoted))}]";
+        if (form.IsList) return OptionText.List(value.Split(',', StringSplitOptions.RemoveEmptyEntries));
 
         var isLiteral = form.Type != typeof(string) && (value is "true" or "false" || long.TryParse(value, out _));
         return isLiteral ? value : Quoted(value);

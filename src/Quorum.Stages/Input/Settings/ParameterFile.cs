@@ -30,8 +30,7 @@ public sealed record ParameterFile(string Name, string Text)
         }
 
         var (line, why) = json.Problem ?? (json.LineOf(json.Root), $"it holds a JSON {json.Root.ValueKind.ToString().ToLowerInvariant()}");
-        var reason = why.StartsWith("not ", StringComparison.Ordinal) || why == JsonText.TooDeep ? $"the file is {why}" : why;
-        problems.Add(new(Name, "(unreadable)", $"expected a JSON object, but {reason}") { Place = new(Name, line) });
+        problems.Add(new(Name, "(unreadable)", $"expected a JSON object: {why}") { Place = new(Name, line) });
         return values;
 
         void Add(string key, InputPlace place, JsonElement value)

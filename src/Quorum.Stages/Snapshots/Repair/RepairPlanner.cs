@@ -134,16 +134,9 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
         var lack = LackOfRoom(index, settings);
         if (lack is null) return null;
 
-        if (lack.StartsWith("no node has the role", StringComparison.Ordinal))
-            return new(index.Name, new(
-                $"the temporary copies of {index.Name} cannot be allocated: {lack}",
-                $"add nodes with that role, then {Advice.Again}"));
-
-        // LackOfRoom counts the second temporary copy as a replica, but the copies have no replicas.
-        lack = lack.Replace(" with replicas", "", StringComparison.Ordinal);
         return new(index.Name, new(
             $"there is not enough disk space for the temporary copies of {index.Name}: {lack}",
-            $"enlarge the volumes, or delete data that you do not need: {Advice.Docs("disk-full")}"));
+            $"add nodes, enlarge the volumes, or delete data that you do not need: {Advice.Docs("disk-full")}"));
     }
 
     /// <summary>

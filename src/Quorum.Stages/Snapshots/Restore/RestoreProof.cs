@@ -88,7 +88,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
     private static RestoreProof AgainstNoted(RestoredIndex index, IndexDigest digest, string noted)
     {
         var same = noted == SnapshotChecksums.Text(digest);
-        var difference = same ? "" : $" (document count {noted.Replace(" ", ", checksum ", StringComparison.Ordinal)})";
+        var difference = same ? "" : $" (its document count and checksum were {noted})";
         return new(index.As, digest, $"the original at the time of the snapshot{difference}", same) { Fails = !same };
     }
 

@@ -227,7 +227,7 @@ public sealed class SsmAccessTests : IDisposable
         _bastion.BeforeSend = _ => throw Refusal("AccessDeniedException");
         using var node = new ScriptedNode(200, Answers.Root);
         var e = await Assert.ThrowsAsync<StageException>(() => Client(node).RootAsync(default));
-        Assert.Contains("Systems Manager refused the command (AWS-RunShellScript): AccessDeniedException: no", e.Message);
+        Assert.Contains("AWS refused the SSM command (AWS-RunShellScript): AccessDeniedException: no", e.Message);
         Assert.Contains("ProvisionInfra", e.WayOut);
     }
 
