@@ -107,7 +107,14 @@ public sealed partial class Rest
         index = copy.Group.Index.Name,
         allocation_id = copy.Stored is { } stored ? new { id = Identifiers.Allocation(stored.AllocationId) } : null,
         recovery_source = copy.Active ? null : new { type = !copy.Primary ? "PEER" : SourceOfPrimary(copy) },
-        unassigned_info = copy.Active ? null : Unassigned(copy, copy.IsRefused ? "deciders_no" : copy.IsNew ? "no_attempt" : null),
+        unassigned_info = copy.Active ? null : Unassigned(copy, AllocationStatus(copy)),
+    };
+
+    private static string AllocationStatus(ShardCopy copy) => copy switch
+    {
+        { IsRefused: true } or { Primary: true, IsGivenUp: true } => "deciders_no",
+        { Primary: true, IsNew: false, Node: null } => "no_valid_shard_copy",
+        _ => "no_attempt",
     };
 
     private static string SourceOfPrimary(ShardCopy copy) =>

@@ -42,7 +42,7 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
     {
         if (await store.ReadAsync(name, cancellation) is not { } pem) return null;
 
-        using var previous = CertificateAuthority.Read(pem);
+        using var previous = CertificateAuthority.Read(pem, name);
         using var extended = previous.Extend(clock.Now);
         await store.WriteSecretAsync(name, extended.ToPem(), overwrite: true, cancellation);
         return extended.CertificatePem;

@@ -59,7 +59,10 @@ public sealed class CertificateAuthority : IDisposable
 
     /// <param name="pem">As <see cref="ToPem"/> wrote it.</param>
     /// <exception cref="StageException">It is something else.</exception>
-    public static CertificateAuthority Read(string pem)
+    public static CertificateAuthority Read(string pem) => Read(pem, "/quorum-ca/<cluster>/current");
+
+    /// <param name="parameter">The SSM parameter that holds the CA, for the error message.</param>
+    internal static CertificateAuthority Read(string pem, string parameter)
     {
         var key = ECDsa.Create();
         try
@@ -75,8 +78,9 @@ public sealed class CertificateAuthority : IDisposable
         {
             key.Dispose();
             throw new StageException(
-                $"The cluster's CA cannot be read: {e.Message}",
-                $"delete the SSM parameter /quorum-ca/<cluster>/current, then create a new CA (three rolls) with {Advice.RotateSecrets}",
+                $"The cluster's CA cannot be read from the SSM parameter {parameter}: {e.Message}",
+                $"{SecretNames.RestorePreviousValue}\n"
+                    + $"if no valid value is left, delete the parameter, then create a new CA (three rolls) with {Advice.RotateSecrets}",
                 e);
         }
     }

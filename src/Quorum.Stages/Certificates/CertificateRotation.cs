@@ -102,7 +102,7 @@ public sealed class CertificateRotation(
     }
 
     private async Task<CertificateAuthority?> NextAsync(CancellationToken cancellation) =>
-        await store.ReadAsync(names.NextCa, cancellation) is { } pem ? CertificateAuthority.Read(pem) : null;
+        await store.ReadAsync(names.NextCa, cancellation) is { } pem ? CertificateAuthority.Read(pem, names.NextCa) : null;
 
     private async Task<TlsState> SaveAsync(TlsState state, CancellationToken cancellation)
     {

@@ -96,7 +96,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
 
     /// <summary>Returns whether the CA's key is in SSM. The manual allows users to delete it.</summary>
     internal async Task<bool> HasCaKeyAsync(TlsState state, CancellationToken cancellation) =>
-        await SignerAsync(state, cancellation) is not null;
+        (await SignerAsync(state, cancellation)).Pem is not null;
 
     /// <summary>Replaces each slot's certificate with a new certificate for the same key.</summary>
     internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
@@ -123,10 +123,10 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
     {
         // A rotation moves the new CA from the "next CA" parameter to the "current CA" parameter after its second roll, so check both.
-        var pem = await store.ReadAsync(names.NextCa, cancellation) ?? await store.ReadAsync(names.CurrentCa, cancellation);
+        var (name, pem) = await ReadCaAsync(prefersNext: true, cancellation);
         if (pem is null) return null;
 
-        using var ca = CertificateAuthority.Read(pem);
+        using var ca = CertificateAuthority.Read(pem, name);
         var now = clock.Now;
         var signed = "";
         foreach (var slot in infra.Slots)
@@ -166,7 +166,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             var pem = await store.ReadAsync(name, cancellation);
             if (pem is null) continue;
 
-            using var ca = CertificateAuthority.Read(pem);
+            using var ca = CertificateAuthority.Read(pem, name);
             bundle = bundle.WithCluster(ca.CertificatePem);
         }
 
@@ -179,16 +179,20 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     private List<SlotOutputs> WithoutCertificate(int generation, IReadOnlySet<string> there) =>
         [.. infra.Slots.Where(slot => !there.IsSupersetOf([names.Certificate(generation, slot.Name), names.Key(generation, slot.Name)]))];
 
-    private async Task<string?> SignerAsync(TlsState? state, CancellationToken cancellation)
+    // While a CA rotation installs the new node certificates, sign with the rotation's new CA.
+    private Task<(string Name, string? Pem)> SignerAsync(TlsState? state, CancellationToken cancellation) =>
+        ReadCaAsync(prefersNext: state?.Step == RotationStep.Certificates, cancellation);
+
+    private async Task<(string Name, string? Pem)> ReadCaAsync(bool prefersNext, CancellationToken cancellation)
     {
-        // While a CA rotation installs the new node certificates, sign with the rotation's new CA.
-        var pem = state?.Step == RotationStep.Certificates ? await store.ReadAsync(names.NextCa, cancellation) : null;
-        return pem ?? await store.ReadAsync(names.CurrentCa, cancellation);
+        if (prefersNext && await store.ReadAsync(names.NextCa, cancellation) is { } next) return (names.NextCa, next);
+
+        return (names.CurrentCa, await store.ReadAsync(names.CurrentCa, cancellation));
     }
 
     private async Task<CertificateAuthority> CaAsync(TlsState? state, List<string> created, CancellationToken cancellation)
     {
-        var pem = await SignerAsync(state, cancellation);
+        var (name, pem) = await SignerAsync(state, cancellation);
         if (state is null)
         {
             using var ca = CertificateAuthority.Create(infra.ClusterName, clock.Now);
@@ -199,7 +203,8 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             pem
                 ?? throw new StageException(
                     $"The CA's key is gone from SSM ({names.CurrentCa}), so no certificate can be issued for a new slot.",
-                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add the new slots again"));
+                    $"deploy without the new slots, replace the CA with {Advice.RotateSecrets}, then add the new slots again"),
+            name);
     }
 
     private IEnumerable<string> DnsNames(SlotOutputs slot) =>

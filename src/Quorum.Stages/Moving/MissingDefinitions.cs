@@ -38,10 +38,10 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         }
 
         await CompareSettingsAsync(old);
-        foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Cure: FixFor(id))))
+        foreach (var ids in missing.Select(definition => definition.Id).GroupBy(id => (id.Kind, Fix: FixFor(id))))
         {
             var names = Words.List(ids.Select(id => id.Name));
-            Warnings.Add($"{ids.Key.Kind.Noun}s that are missing or different here: {names}; {ids.Key.Cure}");
+            Warnings.Add($"{ids.Key.Kind.Noun}s that are missing or different here: {names}; {ids.Key.Fix}");
         }
     }
 

@@ -65,11 +65,11 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         .. from volume in await ec2.SlotVolumesAsync(settings.ClusterName, cancellation)
            where volume.State?.Value is not ("deleting" or "deleted")
            let slot = volume.Tags.Value(SlotTag)!
-           let isInTheStack = volume.VolumeId == stack?.Named(DriftGuard.VolumeOf(slot))?.Id
-           orderby isInTheStack descending, volume.IsAttached() descending, volume.CreateTime
-           group volume by slot into volumes
+           let managedId = stack?.Named(DriftGuard.VolumeOf(slot))?.Id
+           orderby volume.VolumeId == managedId descending, volume.IsAttached() descending, volume.CreateTime
+           group volume by (slot, managedId) into volumes
            where volumes.Count() > 1
-           select new Conflict(volumes.Key, volumes.First(), [.. volumes.Skip(1)]),
+           select new Conflict(volumes.Key.slot, volumes.First(), [.. volumes.Skip(1)], volumes.Key.managedId),
     ];
 
     private StageException Refusal(string what, List<Conflict> conflicts) => new(
@@ -77,13 +77,20 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         $"{string.Join('\n', conflicts.Select(RemedyFor))}\nthen {Advice.Again}");
 
     // Never advise untagging the volume in use: it has the newest data, and the next boot would no longer attach it.
-    private string RemedyFor(Conflict conflict) => conflict.IsOnlyAnotherAttached
-        ? $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
-            + $"and then delete {conflict.Own.VolumeId}; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}"
-        : $"untag the duplicate volume: {Untag(conflict.OtherIds, settings)}";
-
-    private sealed record Conflict(string Slot, Volume Own, List<Volume> Others)
+    private string RemedyFor(Conflict conflict) => conflict switch
     {
+        { IsOnlyAnotherAttached: true } =>
+            $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
+            + $"and then delete {conflict.Own.VolumeId}; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
+        { IsOwnUnknown: true } =>
+            $"find out which volume has the latest data of {conflict.Slot}, and untag each other volume: {Untag("VOLUME", settings)}",
+        _ => $"untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
+    };
+
+    private sealed record Conflict(string Slot, Volume Own, List<Volume> Others, string? ManagedId)
+    {
+        public bool IsOwnUnknown => Own.VolumeId != ManagedId && !Own.IsAttached();
+
         public bool IsOnlyAnotherAttached => !Own.IsAttached() && Others.Exists(other => other.IsAttached());
 
         public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));

@@ -29,14 +29,12 @@ public sealed class WordWrapTests
     [Fact]
     public void AnyText_AtAnyWidth_KeepsEveryWordInOrder()
     {
-        var piece = Gen.OneOfConst(
-            " ", " ", " ", "\n", "./build.sh", "Docs", "--allow", "aws", "PUT /", "{", "}", "'", "\"", ",", "A=", "5", "GiB", "×", "slot");
+        string[] pieces =
+            [" ", " ", " ", "\n", "./build.sh", "Docs", "--allow", "aws", "PUT /", "{", "}", "'", "\"", ",", "A=", "5", "GiB", "×", "slot"];
+        var texts = Gen.Int[0, pieces.Length - 1].Array[0, 60].Select(picks => string.Concat(picks.Select(pick => pieces[pick])));
 
-        Gen.Select(piece.Array[0, 60], Gen.Int[1, 80]).Seeded().Sample((pieces, width) =>
-        {
-            var text = string.Concat(pieces);
-            Assert.Equal(WordsOf(text), WordsOf(WordWrap.Apply(text, width)));
-        }, iter: 2000, threads: 1);
+        Gen.Select(texts, Gen.Int[1, 80]).Seeded().Sample(
+            (text, width) => WordsOf(text).SequenceEqual(WordsOf(WordWrap.Apply(text, width))), iter: 2000, threads: 1);
 
         static string[] WordsOf(string text) => text.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
     }

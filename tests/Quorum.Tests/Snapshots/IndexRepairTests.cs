@@ -42,7 +42,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
     {
         await _store.SaveAsync(Begun(was), default);
 
-        await Mend(now).CleanUpAsync(keepsRefill: false, default);
+        await Repair(now).CleanUpAsync(keepsRefill: false, default);
 
         Assert.Equal(changes, string.Join(", ", _changes));
         Assert.Empty(_store.Record.Open);
@@ -58,7 +58,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
         await _store.SaveAsync(refill with { Emptied = [1] }, default);
         _snapshots.Add(new { snapshot = new Scratch(Site(), "books").ProvedSnapshot, state = "SUCCESS" });
 
-        await Mend("copy").CleanUpAsync(keepsRefill, default);
+        await Repair("copy").CleanUpAsync(keepsRefill, default);
 
         Assert.Equal(changes, string.Join(", ", _changes));
         Assert.Equal(keepsRefill, _store.Record.Of("books") is { Emptied: [1], Before: null });
@@ -73,10 +73,10 @@ public sealed class IndexRepairTests : HttpMessageHandler
     public async Task SecondRun_ThatIsGivenUp_LeavesTheIndexAsItWasBeforeTheFirst(string was, string now, string changes)
     {
         await _store.SaveAsync(Begun(was), default);
-        var mend = Mend(now);
+        var repair = Repair(now);
 
-        await mend.PrepareAsync(Damaged(), default);
-        await mend.CleanUpAsync(keepsRefill: true, default);
+        await repair.PrepareAsync(Damaged(), default);
+        await repair.CleanUpAsync(keepsRefill: true, default);
 
         Assert.Equal(changes, string.Join(", ", _changes.Where(change => change != "delete snapshot")));
         Assert.Empty(_store.Record.Open);
@@ -94,7 +94,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
     [InlineData("lost rounds 9.2", "differed after copying")]
     public async Task Copy_AfterAMishap_IsNotTakenAsTheReplacement(string facts, string why)
     {
-        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Mend(facts).PrepareAsync(Damaged(), default));
+        var refused = await Assert.ThrowsAnyAsync<StageException>(() => Repair(facts).PrepareAsync(Damaged(), default));
 
         Assert.Contains(why, refused.Message);
         Assert.Null(_store.Record.Of("books")!.Replacement);
@@ -105,14 +105,14 @@ public sealed class IndexRepairTests : HttpMessageHandler
     [InlineData("lost rounds vectors 9.2")]
     public async Task Copy_BesideWhatWasExpected_IsTakenAsTheReplacement(string facts)
     {
-        await Mend(facts).PrepareAsync(Damaged() with { OutdatedOn = ["a"] }, default);
+        await Repair(facts).PrepareAsync(Damaged() with { OutdatedOn = ["a"] }, default);
 
         Assert.NotNull(_store.Record.Of("books")!.Replacement);
     }
 
     [Fact]
     public async Task Refill_OnABusyNode_IsNotCalledImpossible() =>
-        await Assert.ThrowsAsync<ElasticsearchException>(() => Mend("lost bulk-busy").PrepareAsync(Damaged(), default));
+        await Assert.ThrowsAsync<ElasticsearchException>(() => Repair("lost bulk-busy").PrepareAsync(Damaged(), default));
 
     [Fact]
     public async Task Refill_OfAShardThatClientsHaveWrittenTo_KeepsTheirDocuments()
@@ -120,7 +120,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
         const string newer = """{"by":"a client"}""";
         _filled["1"] = newer;
 
-        await Mend("").PrepareAsync(Damaged() with { Missing = [], Emptied = [1] }, default);
+        await Repair("").PrepareAsync(Damaged() with { Missing = [], Emptied = [1] }, default);
 
         Assert.Equal([newer, "{}"], _filled.Values);
     }
@@ -128,14 +128,14 @@ public sealed class IndexRepairTests : HttpMessageHandler
     [Fact]
     public async Task Snapshot_WithAChecksum_ServesOnlyWhileItsDocumentsHaveIt()
     {
-        var mend = Mend("all-lost");
+        var repair = Repair("all-lost");
         var noted = SnapshotChecksums.Text(await IndexDigest.ReadAsync(Site().Client, Saved, default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["books"] = noted } };
         var index = Damaged() with { Snapshot = RestorePlanTests.Taken with { Metadata = notes } };
-        await mend.PrepareAsync(index, default);
+        await repair.PrepareAsync(index, default);
 
         _saved["2"] = Vector;
-        var refused = await Assert.ThrowsAsync<StageException>(() => mend.PrepareAsync(index, default));
+        var refused = await Assert.ThrowsAsync<StageException>(() => repair.PrepareAsync(index, default));
 
         Assert.Contains("does not match the checksum", refused.Message);
     }
@@ -295,7 +295,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
         return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new IndexRestoreTests.HurriedClock());
     }
 
-    private IndexRepair Mend(string facts)
+    private IndexRepair Repair(string facts)
     {
         _facts = [.. facts.Split(' ')];
         return new(Site(), _store, "books", _warnings.Add);
@@ -303,9 +303,9 @@ public sealed class IndexRepairTests : HttpMessageHandler
 
     private async Task ContinueAsync(string facts)
     {
-        var mend = Mend(facts);
+        var repair = Repair(facts);
         await _store.SaveAsync(Begun("") with { Replacement = new("proved", Saved, Saved), IsProved = Has("proved") }, default);
-        await mend.ResumeAsync(default);
-        await mend.FinishAsync(default);
+        await repair.ResumeAsync(default);
+        await repair.FinishAsync(default);
     }
 }

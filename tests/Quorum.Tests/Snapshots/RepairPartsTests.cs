@@ -69,8 +69,8 @@ public sealed class RepairPartsTests
     [Fact]
     public void RepairRecord_WithAnyPartCutOut_IsReadOrEmpty()
     {
-        var mend = new OpenRepair("books", "nightly", [1]) { Before = new("u", null, true, false) };
-        var text = $"{new RepairRecord("uuid", [mend])}";
+        var repair = new OpenRepair("books", "nightly", [1]) { Before = new("u", null, true, false) };
+        var text = $"{new RepairRecord("uuid", [repair])}";
         Assert.Equal(text, $"{RepairRecord.Parse(text, "uuid")}");
         Assert.Empty(RepairRecord.Parse(text, "another").Open);
 

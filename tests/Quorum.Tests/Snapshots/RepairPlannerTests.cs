@@ -176,7 +176,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
 
         var plan = await PlanAsync();
 
-        Assert.Equal(ended, string.Join(' ', plan.Abandoned.Select(mend => mend.Index)));
+        Assert.Equal(ended, string.Join(' ', plan.Abandoned.Select(repair => repair.Index)));
         Assert.Equal(lacksAShard, plan.HasRepairs);
     }
 
@@ -217,7 +217,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
     [InlineData("logs", ".ds-logs-2027.01.31-000001", null)]
     [InlineData("b*", "books", "bikes")]
     [InlineData("films", "", "films")]
-    public void Request_ForLostAndMissingIndices_IsSplit(string indices, string mended, string? rest)
+    public void Request_ForLostAndMissingIndices_IsSplit(string indices, string repaired, string? rest)
     {
         string[] lost = ["books", ".ds-logs-2027.01.31-000001", ".ds-logs-app-2027.01.31-000001"];
         var site = _seen with { Lost = lost.ToDictionary(name => name, _ => _missing) };
@@ -225,7 +225,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
 
         var asked = RequestedIndices.Split(RestoreRequest.Read(indices: indices), site, _record, snapshots);
 
-        Assert.Equal(mended, string.Join('+', asked.ToRepair));
+        Assert.Equal(repaired, string.Join('+', asked.ToRepair));
         Assert.Equal(rest, asked.Rest is null ? null : string.Join('+', asked.Rest.Indices));
     }
 
@@ -308,7 +308,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
     {
         var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
         var site = new RepairSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
-        var indices = _record.Open.Select(mend => mend.Index).Prepend("books").Distinct();
+        var indices = _record.Open.Select(repair => repair.Index).Prepend("books").Distinct();
         return new RepairPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
     }
 }

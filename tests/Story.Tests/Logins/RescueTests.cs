@@ -51,9 +51,9 @@ public sealed class RescueTests : LabScenario
         await Lab.RestoreAsync(["--restore-features", "security", "--confirm", Lab.Settings.ClusterName]);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
             Lab.RestoreAsync(command, progress: Recovery.CancelsAt($"quorum-refill-notes[{lost}]")));
-        var mended = await Lab.RestoreAsync(command);
+        var repaired = await Lab.RestoreAsync(command);
 
-        Assert.Contains(mended.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
+        Assert.Contains(repaired.Facts, fact => fact.Value.StartsWith($"anything written to notes[{lost}] after"));
         Assert.Equal(60 - written.Count(note => int.Parse(note.Id) > 30), (await Lab.DigestAsync("notes")).Count);
         Assert.DoesNotContain(await client.NamesInUseAsync(default), name => name.StartsWith("quorum-"));
         await Lab.UntilAsync(status => status.Health == HealthStatus.Green);

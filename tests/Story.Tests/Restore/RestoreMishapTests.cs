@@ -11,7 +11,7 @@ namespace Quorum.Stories.Restore;
 /// <summary>Tests restores that run into rejected requests, concurrent changes, or leftovers from an earlier run.</summary>
 public sealed class RestoreMishapTests : LabScenario
 {
-    private const string Mend = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
+    private const string Repair = $"RestoreData --restore-indices films+maps+songs --confirm {Lab.ClusterName}";
     private const string Beside = "RestoreData --restore-indices books --restore-prefix old-";
     private const int Documents = 12;
 
@@ -30,7 +30,7 @@ public sealed class RestoreMishapTests : LabScenario
         Assert.Contains("no original to compare with", beside.Output);
 
         Assert.Contains("The restore stopped", await RefusedAsync("GET /films"));
-        await Lab.RunAsync(Mend, interruptAt: "refilling");
+        await Lab.RunAsync(Repair, interruptAt: "refilling");
         Assert.Empty(await BlockedAsync());
 
         var left = await RefusedAsync("/_bulk", "POST /maps/_close", "DELETE /quorum-refill-songs");
@@ -48,7 +48,7 @@ public sealed class RestoreMishapTests : LabScenario
         Assert.Equal(["films"], await BlockedAsync());
 
         await Lab.SendAsync("POST", "/films/_close");
-        await Lab.MustAsync(Mend);
+        await Lab.MustAsync(Repair);
         Assert.Empty(await BlockedAsync());
         foreach (var index in Damaged) Assert.Equal(Documents, (await Lab.DigestAsync(index)).Count);
     }
@@ -207,7 +207,7 @@ public sealed class RestoreMishapTests : LabScenario
         Wire.Rehearsed = cas => new Refusals(due) { InnerHandler = wire(cas) };
         try
         {
-            var run = await Lab.RunAsync(PrintedAdvice.Words(Mend), new() { Printed = Read });
+            var run = await Lab.RunAsync(PrintedAdvice.Words(Repair), new() { Printed = Read });
             Assert.False(run.Succeeded, run.Output);
             return run.Output;
         }

@@ -94,7 +94,7 @@ public sealed class AdviceTests : LabScenario
         const string file = ".nuke/temp/local/local/applied-graph.json";
         var tasks = await Lab.TasksAsync();
         await File.WriteAllTextAsync(Lab.At(file), "{");
-        var refused = await RefusedAsync("graph cannot be read", () => Lab.DeployAsync());
+        var refused = await RefusedAsync("stack's resources cannot be read", () => Lab.DeployAsync());
         Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
 
         File.Delete(Lab.At(file));

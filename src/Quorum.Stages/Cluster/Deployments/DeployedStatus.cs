@@ -15,7 +15,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     public const string Fact = "deployed";
 
     /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
-    public DeployedCheckout? Mending { get; private init; }
+    public DeployedCheckout? RepairCheckout { get; private init; }
 
     /// <inheritdoc cref="Deployed.StandingRollback"/>
     public string? Rollback { get; private init; }
@@ -62,7 +62,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         IEnumerable<string> distances = available == baseCommit.Id || baseCommit != nodes
             ? Distances(checkout, nodes.Id, main.Name)
             : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.Short(available)}"];
-        return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { Mending = repairCheckout, Rollback = rollback };
+        return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;

@@ -36,7 +36,7 @@ internal static class HistoryExtensions
         {
             var standing = await DeployedStatus.ReadAsync(run.Context, run.Cancellation);
             run.Results.Keep(standing);
-            Invocation.Current?.Deployed = standing?.Mending;
+            Invocation.Current?.Deployed = standing?.RepairCheckout;
             return await run.ClusterAsync();
         }
 

@@ -10,6 +10,9 @@ public sealed record SecretNames(string Path, string ClusterName)
     /// <summary>Replaces the path in a message that is written without knowing the cluster.</summary>
     internal const string PathPlaceholder = "/quorum/<cluster>";
 
+    /// <summary>The advice for a parameter that somebody has overwritten with an invalid value.</summary>
+    internal const string RestorePreviousValue = "restore the parameter's previous value, which SSM keeps in the parameter's history";
+
     /// <summary>CAs that clients and nodes trust, PEM: one, or two during a rotation. Not secret, so a plain String.</summary>
     public string TrustedCas => $"{Path}/ca-certificate";
 

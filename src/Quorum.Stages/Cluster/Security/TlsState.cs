@@ -89,8 +89,7 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             throw new StageException(
                 $"The SSM parameter {path}/tls/state cannot be read: {e.Message}",
-                $$"""if no certificate rotation is in progress, set the parameter to {"trust":1,"certificates":1}"""
-                    + $". If the nodes' certificates are in a folder other than {path}/tls/1/, replace each 1 with that folder's number",
+                $"{SecretNames.RestorePreviousValue}, then {Advice.Again}",
                 e);
         }
     }

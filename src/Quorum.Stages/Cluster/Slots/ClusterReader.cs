@@ -83,7 +83,7 @@ internal sealed class ClusterReader(
             Health = health.Status,
             Initializing = health.InitializingShards,
             Relocating = health.RelocatingShards,
-            InFlightFetches = health.NumberOfInFlightFetch,
+            InFlightFetches = Math.Max(health.NumberOfInFlightFetch, layout.PendingSearches),
             PendingTasks = health.NumberOfPendingTasks,
             Nodes = [.. views],
             Joined = SlotSet.Of([.. Enumerable.Range(0, views.Length).Where(slot => views[slot] is not null)]),

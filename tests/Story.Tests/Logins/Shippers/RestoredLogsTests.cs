@@ -46,9 +46,9 @@ public sealed class RestoredLogsTests : LabScenario
         await Lab.MustAsync(logs.Restore);
 
         var next = (await (await Lab.ClientAsync()).DataStreamsAsync(default))["aging"][1];
-        var mended = await SettingsAsync(index);
-        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{mended[Origin]}");
-        Assert.Equal("true", $"{mended["index.lifecycle.indexing_complete"]}");
+        var repaired = await SettingsAsync(index);
+        Assert.Equal($"{(await SettingsAsync(next))["index.creation_date"]}", $"{repaired[Origin]}");
+        Assert.Equal("true", $"{repaired["index.lifecycle.indexing_complete"]}");
     }
 
     [Fact]

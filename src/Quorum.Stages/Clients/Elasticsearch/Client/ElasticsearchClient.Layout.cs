@@ -26,6 +26,12 @@ public sealed record ClusterLayout(
 
     /// <summary>The shards that previously held data and whose primary is now unassigned.</summary>
     internal HashSet<(string Index, int Shard)> AwaitingData { get; init; } = [];
+
+    /// <summary>
+    /// The number of unassigned shards whose data the master has not finished searching for. The cluster's health does not count a search
+    /// that is still queued, or whose result the master has not yet applied.
+    /// </summary>
+    internal int PendingSearches { get; init; }
 }
 
 // This part reads shard placement from the cluster state, in a way that keeps the load on the master low. It avoids _cat/shards, which also
@@ -46,7 +52,7 @@ public sealed partial class ElasticsearchClient
         + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
         + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MaxRetriesSetting}"
         + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
-        + $",{EachCopy}.unassigned_info.details"
+        + $",{EachCopy}.unassigned_info.details,{EachCopy}.unassigned_info.allocation_status"
         + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
 
     /// <summary>Reads the voting configuration and its exclusions.</summary>
@@ -91,6 +97,7 @@ public sealed partial class ElasticsearchClient
         var inSync = new List<InSyncShard>();
         var failed = new List<FailedCopy>();
         var awaitingData = new HashSet<(string, int)>();
+        var pendingSearches = 0;
         foreach (var (index, routing) in routings.OrderBy(index => index.Key, StringComparer.Ordinal))
         {
             var maxAttempts = MaxAttempts(settings.GetValueOrDefault(index));
@@ -103,7 +110,11 @@ public sealed partial class ElasticsearchClient
                 failed.AddRange(FailedCopiesOf(state, index, shard, placed, maxAttempts));
 
                 var hasHadData = inSyncIds?.GetValueOrDefault(key) is [_, ..];
-                if (hasHadData && placed.All(copy => copy.Node is null)) awaitingData.Add((index, shard));
+                if (!hasHadData || placed.Exists(copy => copy.Node is not null)) continue;
+
+                awaitingData.Add((index, shard));
+                var status = placed.Find(copy => copy.Primary)?.UnassignedInfo?.AllocationStatus;
+                if (status is "no_attempt" or "fetching_shard_data") pendingSearches++;
             }
         }
 
@@ -113,6 +124,7 @@ public sealed partial class ElasticsearchClient
         {
             Failed = failed,
             AwaitingData = awaitingData,
+            PendingSearches = pendingSearches,
             MasterId = state.MasterNode,
             NumberOfNodes = state.Nodes?.Count ?? 0,
         };
