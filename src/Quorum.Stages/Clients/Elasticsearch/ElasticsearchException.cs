@@ -34,6 +34,9 @@ public sealed class ElasticsearchException(
     /// <summary>The answer says that some nodes, shards or items are missing from it.</summary>
     internal const string TypePartial = "partial_answer";
 
+    /// <summary>Elasticsearch responded, but could not invalidate some of the API keys.</summary>
+    internal const string TypeNotInvalidated = "not_invalidated";
+
     /// <summary>Method and path without the query, e.g. <c>GET /_cluster/health</c>.</summary>
     public string Call { get; } = call;
 

@@ -67,7 +67,8 @@ public sealed partial class ElasticsearchClient
         if (failed == 0) return;
 
         throw new ElasticsearchException(
-            response.Call, response.Node, null, "not_invalidated", $"{failed} of the API keys could not be invalidated and still work");
+            response.Call, response.Node, null, ElasticsearchException.TypeNotInvalidated,
+            $"{failed} of the API keys could not be invalidated and still work");
     }
 
     private static JsonObject ApiKeyBody(JsonObject roles, JsonObject metadata)
