@@ -64,7 +64,7 @@ public sealed class StateStore(World world) : IDisposable
                 Write(Snapshot(), anew: true);
                 throw new HostStartException(
                     ExitCodes.DamagedState,
-                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}). The file was copied to {aside}. run the "
+                    $"state/journal: the part '{part.Name}' cannot be read ({e.Message}). The file was copied to {aside}. Run the "
                         + "command again: this part of the state starts empty, and the next deployment recreates it");
             }
         });

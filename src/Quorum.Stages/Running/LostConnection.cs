@@ -37,6 +37,10 @@ public static class LostConnection
                 $"if Quorum connects through SSM RunCommand, switch to a Session Manager tunnel, which has higher limits: "
                     + $"{Advice.Docs("ssm-access")}",
                 error),
+            ElasticsearchException { Type: ElasticsearchException.TypeNotInvalidated } => new StageException(
+                $"Elasticsearch could not revoke all the API keys: {error.Message}", $"to try again, run {Advice.Again}", error),
+            ElasticsearchException { Type: ElasticsearchException.TypeThrottled } => new StageException(
+                $"AWS throttled a request on its way to Elasticsearch: {error.Message}", $"wait a minute, then run {Advice.Again}", error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not respond: {error.Message}",
                 $"check which slots are running with {Advice.Status}; "

@@ -83,7 +83,8 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
             $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
             + $"and then delete {conflict.Own.VolumeId}; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
         { IsOwnUnknown: true } =>
-            $"find out which volume has the latest data of {conflict.Slot}, and untag each other volume: {Untag("VOLUME", settings)}",
+            $"first check which volume has the slot's latest data, and untag all others. If that is {conflict.Own.VolumeId} (the oldest), "
+            + $"run {Untag(conflict.OtherIds, settings)}",
         _ => $"untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
     };
 

@@ -210,7 +210,7 @@ public sealed class RecordedAnswerTests : PulumiTest
 
         var refusal = await new DuplicateVolumes(ec2, Settings, default).RefusalAsync(["es-a1"]);
 
-        Assert.Contains("--resources VOLUME", refusal!.WayOut);
+        Assert.StartsWith("first check which volume has the slot's latest data", refusal!.WayOut);
     }
 
     [Fact]

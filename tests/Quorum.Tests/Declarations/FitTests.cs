@@ -78,7 +78,7 @@ public sealed class FitTests : IDisposable
     [InlineData("routing.allocation: {require.box: big, include._tier_preference: data_warm}", @"\A\z")]
     [InlineData("routing.allocation.include._tier_preference: data_cold", "refused: .*is in the tier data_cold")]
     [InlineData("routing.allocation.include._tier_preference: 'data_cold,data_warm'", @"\A\z")]
-    [InlineData("routing.allocation.require._tier: data_cold", "refused: .*matches .*_tier=data_cold")]
+    [InlineData("routing.allocation.require._tier: data_cold", "refused: .*would match .*_tier=data_cold")]
     [InlineData("routing.allocation.exclude._name: 'es-*'", "refused: .*exclude._name=es-")]
     [InlineData("routing.allocation.require._ip: '10.*'", @"\A\z")]
     [InlineData("routing.allocation.require._name: es-hot-a1", "warning: .*only 1 of a shard's 2 copies")]

@@ -103,7 +103,7 @@ public sealed class PluginListTests : IDisposable
     [Theory]
     [InlineData("analysis-icu, mapper-size", "\"analysis-icu, mapper-size\" is not a plugin")]
     [InlineData("- analysis-icu", "\"- analysis-icu\" is not a plugin")]
-    [InlineData("https://plugins.test/a-${VERSION}.zip", "${ELASTICSEARCH_VERSION} is the only variable that is expanded")]
+    [InlineData("https://plugins.test/a-${VERSION}.zip", "this line has an unsupported variable. ${ELASTICSEARCH_VERSION} is the only")]
     [InlineData("https://me:hunter2@plugins.test/a.zip", "the URL contains credentials")]
     public void Plugins_WrongLine_IsRefusedWithItsNumber(string line, string says)
     {

@@ -40,14 +40,17 @@ public sealed class LostConnectionTests
         Assert.Same(error, told.InnerException);
     }
 
-    [Fact]
-    public void Call_ThatIsTooLarge_IsNotReportedAsAnOutage()
+    [Theory]
+    [InlineData(ElasticsearchException.TypeTooLarge, "exceeds a size limit")]
+    [InlineData(ElasticsearchException.TypeNotInvalidated, "could not revoke")]
+    [InlineData(ElasticsearchException.TypeThrottled, "AWS throttled")]
+    public void Failure_OfAClusterThatIsUp_IsNotReportedAsAnOutage(string type, string expected)
     {
-        var error = new ElasticsearchException("PUT /books", new("https://es-a1"), null, ElasticsearchException.TypeTooLarge, "too large");
+        var error = new ElasticsearchException("PUT /books", new("https://es-a1"), null, type, "the reason");
 
         var told = Assert.IsType<StageException>(LostConnection.Explain(error, Local));
 
-        Assert.Contains("exceeds a size limit", told.Message);
+        Assert.Contains(expected, told.Message);
         Assert.DoesNotContain("Rollback", told.WayOut);
     }
 

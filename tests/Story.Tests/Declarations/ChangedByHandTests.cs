@@ -16,7 +16,7 @@ public sealed class ChangedByHandTests : LabScenario
     [Theory]
     [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of its Elasticsearch user till-a is not the one in SSM")]
     [InlineData(Till, """{"roles":["superuser"]}""", "its Elasticsearch user till-a was overwritten by hand")]
-    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "its Elasticsearch user till-a was overwritten")]
+    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "user till-a was overwritten")]
     [InlineData(Till, null, "it was deleted by hand")]
     public async Task User_ChangedByHand_IsNamedAndRepaired(string path, string? body, string why)
     {

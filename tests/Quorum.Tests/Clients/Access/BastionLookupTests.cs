@@ -51,7 +51,7 @@ public sealed class BastionLookupTests
         Assert.Equal("i-bastion", await _lookup.FindAsync(default));
         _online.Clear();
         await _clock.Delay(TimeSpan.FromMinutes(1), default);
-        Assert.Contains("nor a slot", (await Assert.ThrowsAsync<HttpRequestException>(() => _lookup.FindAsync(default))).Message);
+        Assert.Contains("has none", (await Assert.ThrowsAsync<HttpRequestException>(() => _lookup.FindAsync(default))).Message);
     }
 
     [Fact]
