@@ -78,8 +78,8 @@ public interface IClusterParameters : INukeBuild
     [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
     sealed string? ClusterAccess => TryGetValue(() => ClusterAccess);
 
-    [Parameter("For 'ssm' access: the path of session-manager-plugin if it is not on PATH, "
-        + "or 'none' to use RunCommand instead of a tunnel")]
+    [Parameter("The path of AWS's session-manager-plugin, if it is not on PATH. Quorum uses it to open a tunnel to the cluster. "
+        + "With 'none', requests go through SSM Run Command instead, which is slower")]
     sealed string? SessionPlugin => TryGetValue(() => SessionPlugin);
 
     [Parameter("Whether a new cluster uses TLS and authentication: 'on' or 'off'; only the embedded AWS allows 'off'")]
@@ -94,7 +94,7 @@ public interface IClusterParameters : INukeBuild
     sealed string? WriteProbe => TryGetValue(() => WriteProbe);
 
     [Parameter("Whether Quorum writes to test indices during a roll to prove that no write is lost; "
-        + "defaults to the value of WriteProbe")]
+        + "by default, this is on if the smoke test may also write (--write-probe)")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);
 

@@ -9,8 +9,8 @@ namespace Quorum.Foundation;
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
     /// <summary>
-    /// The middle of the advice "run Deploy --dry-run, and if its plan is what you expect, Deploy". Quorum gives this advice when no known
-    /// commit matches what is deployed, so a deployment could make unexpected changes.
+    /// The words that Quorum prints between two suggested commands: a dry run, and then the real deployment. Quorum suggests the dry run
+    /// when the deployment could make changes that the user does not expect.
     /// </summary>
     public const string DryRunFirst = "and if its plan is what you expect";
 

@@ -34,8 +34,8 @@ internal sealed class Invocation(
     }
 
     /// <summary>
-    /// The commits from which the cluster was deployed. Set only if the user's checkout may differ from them. A suggested deployment is
-    /// then preceded by <c>git switch</c> to the deployed commit, so that a repair does not also deploy unrelated changes.
+    /// Identifies the git checkout that is currently deployed. Quorum puts a <c>git switch</c> to that checkout before a deployment command
+    /// that it suggests, so that the user does not deploy unrelated changes. Null unless the user's checkout may differ.
     /// </summary>
     public DeployedCheckout? Deployed { get; set; }
 

@@ -34,7 +34,8 @@ internal sealed class Remedy : IReadOnlyList<string>
     public static implicit operator Remedy(string text) => new(text.Split('\n').Select(RemedyStep.Empty.Append));
 
     /// <summary>
-    /// Converts a list of steps from the public API to a remedy. Plain strings become text-only steps: commands in them are not recognized.
+    /// Wraps lines of advice for the user, one step per line. Plain strings are printed as written: Quorum does not add options such as
+    /// <c>--profile</c> to the commands in them.
     /// </summary>
     public static Remedy Of(IReadOnlyList<string> steps) =>
         steps as Remedy ?? new(steps.Select(RemedyStep.Empty.Append));

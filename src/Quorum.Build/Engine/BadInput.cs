@@ -59,7 +59,8 @@ internal static class BadInput
     public static void CheckAgainst(
         IReadOnlyCollection<ExecutableTarget> plan, IEnumerable<Command> commands, BuildInput input)
     {
-        // Refuse --skip for a target that cannot be skipped. Nuke would silently ignore the option and run every target.
+        // --skip may name only a dependency of the targets that the user invoked, as in "Deploy --skip ProvisionInfra". Refuse any other
+        // name, because Nuke would silently ignore it.
         var possible = plan.Where(target => !target.Invoked).Select(target => target.Name).ToList();
         var expected = possible.Count == 0
             ? "this run has no target that can be skipped"

@@ -60,7 +60,8 @@ internal static class EngineInput
         var removed = extensions.RemoveAll(extension => extension.GetType().Name == reader);
         if (removed == 0) throw Lacks(reader);
 
-        // Even when disabled, Nuke's telemetry looks for the SDK named in the working folder's global.json, and complains if it is missing.
+        // Also remove Nuke's telemetry extension. Even with telemetry off, it complains if global.json names a .NET SDK that is not
+        // installed.
         extensions.RemoveAll(extension => extension.GetType().Name == "TelemetryAttribute");
 
         foreach (var each in ours)
@@ -125,12 +126,14 @@ internal static class EngineInput
     {
         var passwords = new Dictionary<string, string>();
 
-        // Set encrypted values last. Prompting for their password initializes Nuke, so the other values must already be set.
+        // Pass encrypted parameters to Nuke last. Asking for the password that decrypts them starts Nuke, which immediately reads some of
+        // the other parameters.
         foreach (var value in values.Where(value => value.Items.Count > 0).OrderBy(value => value.IsEncrypted))
         {
             var words = Words(value).Select(word => Resolved(value, word));
 
-            // If a parameter has no separator, Nuke splits its value at the null character.
+            // Join a list's items into one variable, with the character at which Nuke splits them again. That character is '\0', unless the
+            // parameter declares another.
             variables[value.Parameter.Name] = string.Join(value.Parameter.Separator ?? '\0', words);
         }
 

@@ -31,7 +31,8 @@ internal sealed class HostFinder : TypeConverter
         _ = NukeBuild.Host;
         TypeDescriptor.RemoveProvider(converter, typeof(Host));
 
-        // Clear our converter from the runtime's cache. Nuke 10.1 needs its own converter to generate its schema.
+        // Make .NET forget that HostFinder was the type converter for Host during startup. Nuke 10.1 needs its original converter back to
+        // generate the JSON schema of the build's parameters.
         TypeDescriptor.Refresh(typeof(Host));
         variables.Remove(nameof(Host));
     }

@@ -33,8 +33,8 @@ internal static class JitProfile
     }
 
     /// <summary>
-    /// Saves this run's JIT profile for the next run. Call this only after the input is accepted, so that a refused run or a dry run does
-    /// not replace the full profile with a short one.
+    /// Saves this run's JIT profile at exit, to speed up the next run. Do not call this for a dry run or after invalid input: such runs
+    /// execute little code, and would overwrite a more complete profile.
     /// </summary>
     public static void Keep() => _isKept = true;
 

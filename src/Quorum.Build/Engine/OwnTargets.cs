@@ -5,15 +5,18 @@ using Quorum.Foundation;
 
 namespace Quorum.Build.Engine;
 
-/// <summary>Protects a team's target when a later Quorum release adds a target with the same name.</summary>
+/// <summary>
+/// Prevents a Quorum target from silently running instead of a team's own target of the same name. Such a clash can arise when a Quorum
+/// release adds a target.
+/// </summary>
 internal static class OwnTargets
 {
     private const BindingFlags OfInstances = BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance;
 
     /// <summary>Hides Quorum's <c>Shipper</c> target if the team's build defines its own <c>Shipper</c>.</summary>
     /// <remarks>
-    /// Nuke refuses a build in which a private target has the same name as a target in an interface. Quorum's <c>Shipper</c> must stay in
-    /// an interface, because existing builds may refer to <c>IApplications.Shipper</c>.
+    /// Quorum declares <c>Shipper</c> in an interface. Without this method, Nuke would refuse to start a build in which the team has a
+    /// private target of the same name.
     /// </remarks>
     public static void PreferOwnShipper(Type build)
     {
@@ -38,7 +41,8 @@ internal static class OwnTargets
             var forward = $"public new Target {name} => _ => _.Inherit<{component.Name}>(own => own.{name});";
             throw new StageException(
                 $"Quorum also has a target named {name}, which would run instead of your target in {component.Name}.",
-                $"rename your target, or add this to the class {build.Name}: {forward}");
+                $"rename your target to keep both; "
+                    + $"or, to replace Quorum's target with yours, add this to the class {build.Name}: {forward}");
         }
     }
 

@@ -115,7 +115,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         // build.sh also disables Nuke's telemetry, but an IDE and dotnet run do not use build.sh.
         Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
 
-        // The tool wrappers of Nuke 8 copy their settings with BinaryFormatter.
+        // Enable BinaryFormatter, which .NET disables by default. Nuke 8 needs it to copy the settings of tools such as DotNetBuild.
         if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })
             AppContext.SetSwitch("System.Runtime.Serialization.EnableUnsafeBinaryFormatterSerialization", true);
 

@@ -39,7 +39,8 @@ public interface IApplications : ISmokeTestCluster
     sealed string? LoginKey => TryGetValue(() => LoginKey);
 
     [Parameter(
-        "Application, Reader, Shipper, Monitoring: 'create' (default), 'rotate' (adds a new login and keeps the old one), "
+        "Application, Reader, Shipper, Monitoring: what these targets do with the login (an Elasticsearch user and its password): "
+        + "'create' (default), 'rotate' (adds a new login and keeps the old one), "
         + "'retire' (removes the old login after a rotation) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 

@@ -14,8 +14,8 @@ public interface IDestroy : ILocalCloud
 
     [Parameter(
         "Destroy, Curl, Deploy, RestoreData, MoveIn, WipeSlot: set this to the cluster's name to confirm a risky action. "
-        + "Destroy then skips its prompt. Curl may send a write. RestoreData, MoveIn and WipeSlot may discard data. "
-        + "Deploy may undo deployed changes that are missing from your git checkout")]
+        + "Destroy then skips its prompt. Curl requires it for every write. "
+        + "The other targets ask for it when they would discard data or undo a deployed change")]
     sealed string? Confirm => TryGetValue(() => Confirm);
 
     Target Destroy => _ => _

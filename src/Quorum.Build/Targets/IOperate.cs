@@ -9,8 +9,8 @@ public interface IOperate : ISmokeTestCluster
     sealed string? ConnectPort => TryGetValue(() => ConnectPort);
 
     [Parameter(
-        "Connect, Kibana: the application or person to act as; "
-        + "by default, Connect can read the cluster's state but no documents")]
+        "Connect, Kibana: the Elasticsearch login that these targets use, such as a name from cluster/users.yml. "
+        + "Without it, Connect cannot read documents, and you log in to Kibana with a password that you already have")]
     sealed string? ConnectAs => TryGetValue(() => ConnectAs);
 
     [Parameter(
@@ -48,7 +48,9 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.Verify));
 
     Target Connect => _ => _
-        .Description("Opens a local port to the cluster until Ctrl+C; add --connect-as NAME to read or write documents")
+        .Description(
+            "Opens a local port for reading the cluster's state, until Ctrl+C; "
+            + "to read or write documents, name an Elasticsearch login with --connect-as NAME")
         .Executes(() => Session.RunAsync(Session.Commands.Connect));
 
     Target RefreshInstances => _ => _

@@ -16,8 +16,8 @@ public interface IRecover : ILocalCloud
     sealed string? RestoreIndices => TryGetValue(() => RestoreIndices);
 
     [Parameter(
-        "RestoreData: feature states to restore, which overwrite the cluster's current ones; join them by +, "
-        + "e.g. kibana+security+global-state")]
+        "RestoreData: the feature states to restore, joined by +, e.g. kibana+security. Each overwrites that feature's system indices. "
+        + "Add global-state to also overwrite persistent settings, templates, scripts, pipelines and lifecycle policies")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreFeatures => TryGetValue(() => RestoreFeatures);
 
@@ -63,7 +63,9 @@ public interface IRecover : ILocalCloud
     [Parameter("WipeSlot: the slot whose volume to erase, e.g. es-a1")]
     sealed string? SlotToWipe => TryGetValue(() => SlotToWipe);
 
-    [Parameter("WipeSlot: takes the slot's volume out of use instead of erasing it; run ProvisionInfra afterwards to create a new volume")]
+    [Parameter(
+        "WipeSlot: marks the slot's volume for replacement instead of erasing it. The next ProvisionInfra creates the new volume. "
+        + "The old volume is kept, and billed, until you delete it")]
     sealed bool NewVolume => TryGetValue<bool?>(() => NewVolume) ?? false;
 
     // The target is not named "Restore", because most Nuke builds use that name for restoring packages.

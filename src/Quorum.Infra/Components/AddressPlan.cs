@@ -4,8 +4,8 @@ using System.Net;
 namespace Quorum.Infra.Components;
 
 /// <summary>
-/// Divides the VPC's CIDR block into subnets. Each of the three private subnets gets a quarter, and each public subnet a sixteenth. The
-/// last sixteenth is reserved for a fourth zone, so that a new zone can be added before an old zone is removed.
+/// Divides the VPC's CIDR block into one private and one public subnet per zone. In a /16, each of three zones gets a private /18 and a
+/// public /20. A fourth zone, which is needed while you replace a zone, gets two smaller /21 subnets from the remaining addresses.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class AddressPlan(string vpcCidr)

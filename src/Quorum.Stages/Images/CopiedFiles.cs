@@ -15,8 +15,8 @@ internal static partial class CopiedFiles
     public static BuildContext Select(
         ImageKind kind, BuildContext context, Func<string, bool> isCopied, Findings findings)
     {
-        // A COPY step could reach any file through a symbolic link, so keep all files if the build context has a link. In Kibana's build
-        // context, links that no step copies are disregarded.
+        // Keep all files if a symbolic link may be in use, because the link could point to any of them. For Kibana's image, this means a
+        // link that the Dockerfile copies. The check for Elasticsearch's image is more cautious, and counts every link.
         var links = context.Entries.Where(entry => entry.Kind == ContextKind.Link);
         if (links.Any(link => kind == ImageKind.Elasticsearch || isCopied(link.Path))) return context;
 

@@ -58,7 +58,7 @@ internal sealed class ImageLayout
     /// <param name="root">The team's repository.</param>
     public void CheckLinks(string root, Findings findings)
     {
-        Remedy remedy = "replace the link with the real files, or add a COPY step that puts them where the link points in the image";
+        Remedy remedy = "replace the symbolic link with the real files, or COPY them to the link's target path";
         foreach (var link in _brokenSources)
         {
             var problem = $"the link to {link.Target} does not point to a file in the build context";
@@ -73,7 +73,7 @@ internal sealed class ImageLayout
             if (LeadsToTeamsFile(link, root) || ConfigFolder.IsSettings(link.Path))
                 findings.Refuse(link.Path, null, problem, remedy);
             else
-                findings.Warn(link.Path, null, problem, $"unless the base image has the link's target, {remedy}");
+                findings.Warn(link.Path, null, problem, $"{remedy}. Ignore this warning if the base image already has that path");
         }
     }
 

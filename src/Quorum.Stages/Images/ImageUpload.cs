@@ -89,7 +89,8 @@ internal sealed class ImageUpload(
             throw new StageException(
                 $"{uri}:{tag} was pushed with digest {digest}, but ECR has {image.ImageDigest} for this tag.",
                 $"Check in CloudTrail who pushed the image that is now in ECR. "
-                    + $"If you trust that image and want to use it, run {Advice.To("BuildImage PushToEcr")}");
+                    + $"Do not deploy unless you trust that image, because Quorum reuses an existing tag and never overwrites it. "
+                    + $"To continue with that image, run {Advice.To("BuildImage PushToEcr")}");
         }
 
         throw new StageException($"{uri}:{tag} was pushed, and ECR still does not list it.", $"To try again, run {Advice.Again}");

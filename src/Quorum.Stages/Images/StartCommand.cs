@@ -30,8 +30,9 @@ internal static class StartCommand
         if (missing.Length == 0 || dockerfile.Final.Count == 0) return text;
 
         Remedy remedy = $"to remove this warning, end the Dockerfile with {string.Join(" and, on the next line, ", missing)}";
-        findings.Warn(
-            File, null, $"Quorum's entry point is added to the image automatically, because without it {MissingFeatures}", remedy);
+        const string problem = "this file omits Quorum's entry point, which every node needs. The image still works: "
+            + "the entry point is added during the build, from files that Quorum supplies";
+        findings.Warn(File, null, problem, remedy);
         return $"{text.TrimEnd()}\n{string.Join('\n', missing)}\n";
     }
 

@@ -17,5 +17,6 @@ internal sealed record ImageKind(string Name, string Keystore)
 
     /// <summary>Returns advice on how to move a secret to SSM.</summary>
     public Remedy StoreSecret(string setting = "SETTING") =>
-        $"store the secret in SSM as {Keystore}/{setting}, then remove it from images/{Name}; see {Advice.Docs("keystore")}";
+        $"store the secret in SSM as /quorum/CLUSTER/{Keystore}/{setting}, then remove it from images/{Name}; "
+        + $"for the command that stores it, see {Advice.Docs("keystore")}";
 }

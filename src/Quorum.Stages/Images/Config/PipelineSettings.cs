@@ -17,7 +17,8 @@ internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy
 internal static partial class PipelineSettings
 {
     private static readonly Remedy Roles =
-        "node roles are set by NodeGroups, or by SlotsPerZone and \"dedicatedMasters\": true in InfraOptions";
+        "choose node roles with NodeGroups in your profile. If you only want dedicated masters, "
+        + "set \"dedicatedMasters\": true in InfraOptions instead";
 
     private static readonly Remedy Address = "Quorum configures each node to listen on its instance's address in the VPC (see --vpc-cidr)";
     private static readonly Remedy Discovery = "nodes find each other through the master-eligible slots";
@@ -72,7 +73,8 @@ internal static partial class PipelineSettings
     private static Objection AgainstHosts(IReadOnlyList<string> hosts) =>
         hosts.Any(OwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
 
-    /// <returns>Null when the name is not a TLS setting of the HTTP or transport layer.</returns>
+    /// <summary>Decides whether to refuse, ignore or only warn about a team's TLS setting, because Quorum configures TLS itself.</summary>
+    /// <returns>The decision and its message, or null for any setting other than HTTP or transport TLS.</returns>
     private static Objection? AgainstTls(string name)
     {
         if (name.Split('.') is not ["xpack", "security", var layer, "ssl", var part, ..]) return null;
@@ -87,8 +89,8 @@ internal static partial class PipelineSettings
         };
     }
 
-    // If elasticsearch.yml sets node.roles, the list must include the master and data roles. The list applies to the master-eligible slots,
-    // which also hold shards. All other slots get their roles from their task definitions.
+    // Checks node.roles in elasticsearch.yml for a cluster whose master-eligible nodes take their roles from that file. These nodes also
+    // hold shards, so the list must include both the master and the data role.
     private static Objection AgainstRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();

@@ -37,7 +37,7 @@ internal sealed class PlainYaml : IParser
 
     public ParsingEvent? Current { get; private set; }
 
-    /// <returns>Null when the file is refused.</returns>
+    /// <returns>A parser for the file, or null if its YAML is invalid or unsupported. The error is then added to the findings.</returns>
     public static IParser? Open(TextFile file, Findings findings)
     {
         var parser = YamlSyntax.Open(file, findings);

@@ -46,8 +46,10 @@ internal static partial class ProfilesSettings
     }
 
     public static void WarnInConfig(string path, Findings findings) => findings.Warn(
-        path, null, "Elasticsearch does not read this file, but any change to it restarts the nodes of all profiles",
-        $"move the file next to the Dockerfile, and set {Parameter} in the profile to its name; see {Advice.Docs("settings-per-profile")}");
+        path, null,
+        "Elasticsearch does not read this file. It is still copied into every profile's image, so editing it causes needless restarts",
+        $"to use the file as one profile's elasticsearch.yml, move it next to the Dockerfile, "
+            + $"and set {Parameter} in that profile to the file's name; see {Advice.Docs("settings-per-profile")}");
 
     /// <summary>Warns about a profile-specific settings file, unless at least one profile uses it.</summary>
     public static void WarnIfUnused(string imageFolder, string path, Findings findings)

@@ -11,7 +11,10 @@ internal static class ReindexFit
 {
     private const string AlwaysOpen = "443";
 
-    /// <returns>Null if the setting is not <c>reindex.remote.whitelist</c>, or if no source is known to be blocked.</returns>
+    /// <returns>
+    /// A warning if the setting is <c>reindex.remote.whitelist</c> and lists a remote cluster that the nodes' firewall blocks. Otherwise
+    /// null.
+    /// </returns>
     public static Objection? Against(string setting, IEnumerable<string> values, string? reindexFrom)
     {
         if (setting != "reindex.remote.whitelist" || reindexFrom is null) return null;

@@ -5,8 +5,8 @@ using Quorum.Input.Text;
 namespace Quorum.Images.Kibana;
 
 /// <summary>
-/// Finds Kibana settings that would prevent a password login over plain HTTP, which is how Quorum connects users to Kibana. A team with its
-/// own HTTPS load balancer can allow settings that need HTTPS by adding the comment <c># reached by HTTPS</c> to <c>kibana.yml</c>.
+/// Refuses Kibana settings that would lock users out. For example, <c>xpack.security.secureCookies</c> disables the login form over plain
+/// HTTP, which Quorum's tunnel to Kibana uses.
 /// </summary>
 internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFile file, Findings findings)
 {
@@ -15,7 +15,9 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
     private const string Enabled = "xpack.security.enabled", Providers = "xpack.security.authc.providers";
     private const string PublicUrl = "server.publicBaseUrl";
 
-    /// <summary>The login settings that are also checked when they are set as environment variables.</summary>
+    /// <summary>
+    /// Settings that can break Kibana's login. Quorum looks for them both in <c>kibana.yml</c> and in the Dockerfile's ENV instructions.
+    /// </summary>
     public static readonly string[] Names = [SecureCookies, SameSite, Enabled, PublicUrl];
 
     public void Check()
@@ -74,8 +76,8 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
             return;
         }
 
-        Remedy declareHttps = $"if users log in through your own HTTPS load balancer, "
-            + $"allow the setting by adding this comment to {file.Path}: {HttpsMark}";
+        Remedy declareHttps = $"if users log in only through your own HTTPS load balancer and need no login form in Quorum's tunnel, "
+            + $"turn this error into a warning by adding this line anywhere in {file.Path}: {HttpsMark}";
         Refuse(setting, what, $"{remedy}; or {declareHttps}");
     }
 

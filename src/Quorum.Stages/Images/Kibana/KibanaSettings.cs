@@ -77,7 +77,8 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
 
         if (setting.Name.EndsWith(".encryptionKey", StringComparison.Ordinal))
         {
-            var problem = $"{setting.Name} would be replaced by the key that Quorum keeps in SSM, so it cannot be set here";
+            var problem = $"{setting.Name} cannot be set here, because Kibana gets this key from SSM. "
+                + "Quorum generates a key, which applies unless you store your own";
             findings.Refuse(file, setting.Line, problem, ImageKind.Kibana.StoreSecret(setting.Name));
             return;
         }

@@ -143,7 +143,8 @@ internal static class KibanaSource
         foreach (var (line, text) in options?.Lines ?? []) review.CheckHeap(entry.Path, line, text);
     }
 
-    // Kibana would never read a team's config/quorum.yml, because Quorum's entry point overwrites that file at startup.
+    // Returns true for a file that looks like Kibana settings but would have no effect, such as config/kibana.yaml. This includes
+    // config/quorum.yml, which Quorum overwrites when the container starts.
     private static bool LooksLikeSettings(string name) =>
         name == "config/quorum.yml"
         || (name.StartsWith("config/kibana.", StringComparison.Ordinal)

@@ -31,11 +31,10 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         var kept = (await KeptAsync(cancellation)).Count;
         if (kept >= LifecyclePolicy.MaxKept)
             throw new StageException(
-                $"Repository {repository} already keeps {kept} deployed images, which is the limit. "
-                    + "With more, its lifecycle policy could delete an image "
-                    + "that is in use.",
-                $"Remove the {LifecyclePolicy.KeepPrefix} tag from old images, so that ECR can delete them. "
-                    + $"Leave the tag on every image that any cluster runs or may roll back to. "
+                $"Repository {repository} already keeps {kept} deployed images, the most that Quorum allows. "
+                    + $"Each has a tag that starts with {LifecyclePolicy.KeepPrefix}, which protects it from ECR's lifecycle policy.",
+                $"Remove that tag from old images that you no longer need. "
+                    + $"Leave the tag on every image that a cluster runs now, or ran recently and may need for a rollback. "
                     + $"To remove a tag, run aws ecr batch-delete-image --repository-name {repository} --image-ids "
                     + $"imageTag={LifecyclePolicy.KeepPrefix}…");
         var wanted = new BatchGetImageRequest

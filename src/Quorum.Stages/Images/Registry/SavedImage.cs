@@ -19,8 +19,8 @@ internal static class SavedImage
     private static readonly TimeSpan LayerLimit = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// Returns whether this process must upload the image, because the Docker engine may be unable to reach the registry. Otherwise the
-    /// engine pushes the image itself, as it does in a deployment to AWS.
+    /// Returns true if Quorum must upload the image itself instead of asking Docker to push it. This is the case when the registry is on
+    /// this machine's 127.0.0.1 but Docker may run elsewhere, for example in Docker Desktop's virtual machine.
     /// </summary>
     /// <param name="repository">The repository's address, without a scheme.</param>
     public static async Task<bool> IsNeededAsync(DockerEngine engine, string repository, CancellationToken cancellation)
