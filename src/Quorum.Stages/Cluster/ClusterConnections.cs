@@ -35,7 +35,9 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
         /// <summary>The clients of one login share their connections.</summary>
         Shared,
 
-        /// <summary>The client has its own request queue for the bastion, so that it does not delay other clients.</summary>
+        /// <summary>
+        /// Gives an Elasticsearch client a separate connection, so that its requests do not delay those of other clients.
+        /// </summary>
         Own,
 
         /// <summary>The client connects again for each request, as a new client of the load balancer would.</summary>
@@ -58,8 +60,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     private bool MayChoose => UsesRunCommand && context.Settings.SessionPlugin != SessionPlugin.None;
 
     /// <summary>
-    /// Chooses between an SSM tunnel and RunCommand for reaching the cluster. It does nothing until a slot has a DNS record, because the
-    /// bastion needs that record to open a tunnel. Reading a login or the node list also makes this choice.
+    /// Switches from SSM RunCommand, the initial way to reach the cluster, to an SSM tunnel if one can be opened. A tunnel needs a host
+    /// name to connect to, so nothing happens until a slot has a DNS record.
     /// </summary>
     public async Task ChooseAccessMethodAsync(CancellationToken cancellation)
     {
@@ -67,7 +69,8 @@ internal sealed class ClusterConnections(StageContext context, InfraOutputs infr
     }
 
     /// <summary>
-    /// Returns the slots that can be reached by host name. If at least one can, this also chooses between tunnel and RunCommand.
+    /// Returns the slots that have a DNS record in the VPC. As a side effect, if requests still use SSM RunCommand, it tries to open a
+    /// tunnel to the first of these slots.
     /// </summary>
     public async Task<IReadOnlyList<SlotOutputs>> ReachableByNameAsync(CancellationToken cancellation)
     {

@@ -16,8 +16,8 @@ internal enum Effect
     ChangesStack,
 
     /// <summary>
-    /// The command stops the embedded AWS. No other run may hold the cluster's lock. The command does not take the lock itself, because the
-    /// lock is stored in the embedded AWS that it stops.
+    /// The command stops the embedded AWS. Quorum first checks that no run holds the cluster's lock. It does not take the lock, because it
+    /// could not release the lock once the embedded AWS has stopped.
     /// </summary>
     StopsLocalCloud,
 }

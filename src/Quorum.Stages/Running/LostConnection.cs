@@ -29,7 +29,7 @@ public static class LostConnection
                 $"The Pulumi program in infra/ failed: {error.GetBaseException().Message}", $"fix the program, then {Advice.Again}", error),
             RefusedPortException => Refused(error),
             ElasticsearchException { Status: HttpStatusCode.Unauthorized } => new StageException(
-                $"Elasticsearch refuses the pipeline's password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
+                $"Elasticsearch refuses Quorum's own password: {error.Message}", $"set new passwords with {Advice.RotateSecrets}", error),
             ElasticsearchException { Type: ElasticsearchException.TypePartial } =>
                 new StageException($"Elasticsearch returned a partial response: {error.Message}", Advice.Status, error),
             ElasticsearchException { Type: ElasticsearchException.TypeTooLarge } => new StageException(

@@ -29,7 +29,8 @@ public static class MissingAccess
 
     private static StageException? ByItsCause(Exception? error) => error switch
     {
-        // Keep the error of a failed roll, because it reports the state in which the roll left the cluster.
+        // Never replace a failed roll's error with a general message about credentials. The user needs the original, which reports the
+        // state in which the roll left the cluster.
         null or RollEndedException => null,
         NoCredentialsException => new($"AWS was not called: {error.Message}.", GetCredentials(), error),
         AmazonServiceException { ErrorCode: var code } when Expired.Contains(code) =>

@@ -61,7 +61,8 @@ internal sealed class RecordStore(IAmazonSimpleSystemsManagement ssm, string pat
     public async Task<long?> WriteAsync(string record, string text, CancellationToken cancellation, bool overwrite = true) => Fits(text)
         ? await ssm.WriteAsync(ParameterOf(record), text, overwrite, cancellation)
         : throw new RefusedPortException(
-            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MaxBytes}");
+            $"SSM parameter {ParameterOf(record)} would take {Encoding.UTF8.GetByteCount(text)} bytes, but the limit is {MaxBytes}. "
+                + "Quorum stores its own state in this parameter, and no permission or quota raises the limit");
 
     public Task DeleteAsync(string record, CancellationToken cancellation) => AwsFailures.Classify(
         $"ssm:DeleteParameter {ParameterOf(record)}", () => ssm.DeleteIfPresentAsync(ParameterOf(record), cancellation), cancellation);

@@ -26,7 +26,8 @@ public sealed partial class StageContext(QuorumSettings settings, IClock clock) 
     public IClock Clock => field ??= new PollingClock(clock, () => Facts);
 
     /// <summary>
-    /// A clock for request timeouts and similar waits. Unlike <c>Clock</c>, it does not clear cached responses after a delay.
+    /// A clock without side effects, for request timeouts. In contrast, sleeping on <c>Clock</c> clears the cache of API responses, so that
+    /// a polling loop reads fresh data.
     /// </summary>
     internal IClock PlainClock => clock;
 

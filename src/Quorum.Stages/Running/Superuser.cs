@@ -2,7 +2,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Running;
 
-/// <summary>Suggests requests that only the user <c>elastic</c> may send.</summary>
+/// <summary>Builds the <c>Curl</c> commands that error messages suggest when a fix needs the superuser <c>elastic</c>.</summary>
 internal static class Superuser
 {
     /// <summary>

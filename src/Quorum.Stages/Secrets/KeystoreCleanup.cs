@@ -9,7 +9,10 @@ internal sealed class KeystoreCleanup(ProvisionedCluster cluster)
 {
     private readonly KeystoreRemovals _removals = new(cluster.Secrets.Store, cluster.Secrets.Names);
 
-    /// <returns>True if the parameter was deleted, and false if a later deployment deletes it.</returns>
+    /// <summary>
+    /// Deletes a secure setting's SSM parameter. If an ECS service still needs the parameter, only marks it for deletion.
+    /// </summary>
+    /// <returns>True if the parameter was deleted now.</returns>
     public async Task<bool> RemoveAsync(string parameter, CancellationToken cancellation)
     {
         var isNeeded = (await NeededAsync(cancellation)).Contains(parameter);

@@ -31,7 +31,7 @@ internal sealed partial record KeystoreCommand(
 
     private ImageKind Kind => KeystoreOf == ImageKind.Kibana.Name ? ImageKind.Kibana : ImageKind.Elasticsearch;
 
-    private string Entry => $"{KeystoreSetting} of {Kind.Name}";
+    private string Entry => $"{KeystoreSetting} ({Kind.Name} keystore)";
 
     // Cache the content: --keystore-file may be a pipe, which can be read only once.
     private byte[] Content => field ??= ReadFile();
@@ -68,8 +68,8 @@ internal sealed partial record KeystoreCommand(
         if (KeystoreRemove || Kind == ImageKind.Kibana) yield break;
 
         if (KeystoreSetting is "s3.client.default.access_key" or "s3.client.default.secret_key" or "s3.client.default.session_token")
-            yield return "credentials for the S3 client \"default\" replace the task role, so snapshots and backups fail unless these "
-                + "credentials can access their buckets; for another bucket, use another client, such as s3.client.other";
+            yield return "credentials for the S3 client \"default\" replace the task role, so Quorum's snapshots fail unless these "
+                + "credentials can access Quorum's buckets. To access a bucket of your own, use a client name such as s3.client.other";
         if (!SecretSettings.IsSecure(KeystoreSetting!))
             yield return $"Quorum does not know {KeystoreSetting} as a secure setting; "
                 + "check the name, because a node does not start with an unknown setting";

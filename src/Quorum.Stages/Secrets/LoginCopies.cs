@@ -11,8 +11,8 @@ namespace Quorum.Secrets;
 internal static class LoginCopies
 {
     /// <summary>
-    /// Returns the deleted password parameters that can be recreated from their duplicates in SSM. A deleted <c>logins/shop</c> is left out
-    /// if both <c>users/shop-a</c> and <c>users/shop-b</c> exist, because Quorum cannot tell which of the two it duplicated.
+    /// Returns the deleted password parameters that can be recreated from their duplicates in SSM. A login in the middle of a password
+    /// rotation is left out, because it has two passwords and Quorum cannot tell which is current.
     /// </summary>
     /// <param name="halfChanged">Logins to ignore, because an unfinished command is still changing their parameters.</param>
     public static IEnumerable<(string Account, string Lost)> Missing(

@@ -55,7 +55,7 @@ internal static class LossAdvice
         var what = $"{Words.List(lost.All, Shown)} {verb} missing in SSM";
         var why = lost.OfTasks.Count > 0
             ? "running tasks continue, but a task that stops might not start again"
-            : "SSM no longer has the credentials of an Elasticsearch user";
+            : "Quorum or an application may be unable to log in to Elasticsearch";
         return new("parameter-lost", what, why, RemedyFor(lost), "secrets") { IsLasting = true };
     }
 
@@ -70,7 +70,7 @@ internal static class LossAdvice
         if (lost.All.Except([.. rescue, .. ofRevisions]).Any()) return $"restore what is missing with {Advice.ProvisionInfra}";
         if (ofRevisions.Count > 0)
             return $"store the value in SSM again, or deploy to remove it from the task definitions: {Advice.Deploy}";
-        return $"rotate the secrets to give the nodes a new rescue login (Quorum's emergency superuser): {Advice.RotateSecrets}";
+        return $"the lost password belongs to Quorum's emergency superuser; create a new one with {Advice.RotateSecrets}";
     }
 
     private static bool IsOfKibana(SecretNames names, string name) =>

@@ -4,8 +4,8 @@ using Quorum.Infra.Kibana;
 namespace Quorum.Secrets;
 
 /// <summary>
-/// An encryption key whose SSM parameter was deleted, and which Quorum cannot recover. Quorum only creates a new key if the user accepts
-/// the consequences.
+/// An encryption key of Kibana or of the cluster state that is lost, because the SSM parameter that held it was deleted. Quorum generates a
+/// replacement only if the user accepts the consequences.
 /// </summary>
 /// <param name="Allowed">The value of <c>--allow</c> that permits a new key.</param>
 /// <param name="Cost">The consequences of creating a new key.</param>
@@ -22,7 +22,7 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
             key => $"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}");
         return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "
             + $"{string.Join(" && ", commands)}\n"
-            + $"or create a new key with {replace}; as a result, {costs}";
+            + $"or generate a replacement for the lost value with {replace}; as a result, {costs}";
     }
 
     private static LostKey[] All(SecretNames names) =>

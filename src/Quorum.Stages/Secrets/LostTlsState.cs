@@ -32,7 +32,8 @@ internal static class LostTlsState
         };
         if (!hasNextCa) return state;
 
-        // The previous certificates stay in SSM until the rotation's second roll has given every node its new certificate.
+        // Work out how far the CA rotation got. Its first roll makes the nodes trust the new CA, and its second roll replaces their
+        // certificates. If SSM holds both the old and the new certificates, the second roll is in progress.
         var previous = $"{lost.Names.Tls}/{newest - 1}/";
         var isInSecondRoll = lost.Existing.Any(name => name.StartsWith(previous, StringComparison.Ordinal));
         return isInSecondRoll

@@ -103,7 +103,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
         if (cluster.Kibana is { } kibana)
             result = result with { Checks = [.. result.Checks, await kibana.CheckAsync(version, run.Cancellation)] };
 
-        // An alarm reflects the past few minutes, not the current state. Alarms are therefore only warnings, and ignored after a roll.
+        // An alarm reflects the past few minutes, so it causes only a warning. The smoke test at the end of a deployment skips the alarms,
+        // because they may still reflect the restarts.
         var alarms = digest is null ? await cluster.Status.AlarmsAsync(run.Cancellation) : [];
         var doubts = run.Settings.KnownVersions.Doubts(version, run.Context.Clock.Now);
 
@@ -146,8 +147,8 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
     }
 
     /// <summary>
-    /// Returns the root cause of the failed checks, so that its advice is printed instead of each check's advice. This matters while a slot
-    /// is being removed: the checks would advise clearing the allocation and voting exclusions that the removal needs.
+    /// Returns one problem that explains the failed checks, such as an unfinished slot removal, or null. The user then gets advice for that
+    /// problem only, because the checks' own advice could do harm, such as clearing an exclusion that the removal needs.
     /// </summary>
     private static async Task<Problem?> FindCauseAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {

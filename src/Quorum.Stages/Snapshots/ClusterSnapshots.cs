@@ -37,7 +37,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
             throw new StageException(
                 $"The snapshot repository {goal.Name} cannot be used: the nodes lack the plugin that Elasticsearch 7 needs for S3.",
                 $"add the line repository-s3 to images/elasticsearch/plugins.txt, "
-                    + $"then deploy without upgrading Elasticsearch: {Advice.Deploy}",
+                    + $"then deploy it with the Elasticsearch version that the nodes run now: {Advice.Deploy}",
                 e);
         }
         catch (ElasticsearchException e)
@@ -51,8 +51,8 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         if (goal.Type != "s3") return $"mount the shared snapshot folder on all slots with {Advice.Deploy}, then {Advice.Snapshot}";
         if (goal.Name == RepositoryGoal.BackupName)
             return $"generate the policies for the backup bucket and its KMS key with {Advice.Verify}; "
-                + $"add them to the bucket and the key, then {Advice.Snapshot}";
-        return $"check the task role's permissions on the bucket with {Advice.Plan}; "
+                + $"it writes the missing statements to a file. Add them to the bucket policy and the key policy, then {Advice.Snapshot}";
+        return $"look for drift in the task role's S3 permissions with {Advice.Plan}; "
             + $"check that the slots can reach S3, then {Advice.Snapshot}";
     }
 

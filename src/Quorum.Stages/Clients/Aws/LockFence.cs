@@ -16,7 +16,10 @@ internal delegate Task<Action?> CallPermit();
 /// </summary>
 internal sealed class LockFence(CallPermit permit) : PipelineHandler
 {
-    /// <summary>Passes the lock check of the current call through the SDK to the HTTP client.</summary>
+    /// <summary>
+    /// Holds the function that verifies that this run still has the cluster's lock. The AWS SDK's HTTP client reads it from here, so that
+    /// it can call the function at the last moment before it sends a request.
+    /// </summary>
     private static readonly AsyncLocal<Action?> Check = new();
 
     /// <summary>

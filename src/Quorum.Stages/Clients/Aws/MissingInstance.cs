@@ -48,7 +48,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
         {
             var last = await new ScalingActivities(autoScaling).LastAsync(group, cancellation);
             var why = last is null
-                ? "the Auto Scaling group has no record of an attempt to launch an instance"
+                ? "the Auto Scaling group has not reported an attempt to launch an instance yet"
                 : $"the last scaling activity reports {last}";
             return new MissingInstance(name, last, why);
         });

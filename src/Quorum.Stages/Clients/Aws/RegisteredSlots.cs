@@ -5,9 +5,8 @@ using Quorum.Rollout;
 namespace Quorum.Clients.Aws;
 
 /// <summary>
-/// Tracks which slots have a DNS record. Looking up a slot's host name too early would make the VPC resolver cache "not found". This class
-/// therefore queries ECS instead of DNS: a slot creates its DNS record before it registers with ECS, and keeps the record when its instance
-/// is terminated.
+/// Finds out which slots have a DNS record, without a DNS query: a query that comes too early makes the VPC resolver cache "not found". A
+/// slot creates its record before it registers with ECS, so every slot that has ever registered has a record.
 /// </summary>
 internal sealed class RegisteredSlots(EcsClusterReader cluster)
 {

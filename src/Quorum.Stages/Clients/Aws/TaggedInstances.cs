@@ -16,8 +16,8 @@ internal static class TaggedInstances
     public static async Task<List<Instance>> TaggedAsync(
         this IAmazonEC2 ec2, string cluster, string tag, List<string> values, List<string> states, CancellationToken cancellation)
     {
-        // If any tag value matches, list all the cluster's instances and filter them locally. Such lookups can then share one cached
-        // response.
+        // If the caller specified no tag values, fetch all the cluster's instances and filter them here. All such callers then send the
+        // same request, and can share its cached response.
         List<Filter> filters = values.Count == 0
             ? [new("instance-state-name", ["pending", "running", "stopping", "stopped"])]
             : [new($"tag:{tag}", values), new("instance-state-name", states)];
@@ -57,7 +57,8 @@ internal static class TaggedInstances
 
     public static bool IsAttached(this Volume volume) => volume.Attachments?.Exists(each => each.State?.Value != "detached") == true;
 
-    // Tags alone do not identify a data volume, because a tagging tool may copy an instance's tags to all its volumes.
+    // Recognizes root volumes and other volumes that were launched with an instance, by how they are attached. Their tags cannot be
+    // trusted, because a tagging tool may have given them the same tags as the data volume.
     public static bool CameWithItsInstance(Volume volume) =>
         volume.Attachments is [{ Device: RootDevice } or { DeleteOnTermination: true, Device: not DataDevice }, ..];
 }

@@ -7,7 +7,10 @@ namespace Quorum.Clients.Aws;
 /// </summary>
 internal static class Wire
 {
-    /// <summary>Creates the HTTP handler for an in-memory simulated run, given the trusted CAs in PEM format. Null in a real run.</summary>
+    /// <summary>
+    /// A hook with which tests replace the network with an in-memory HTTP handler. Its argument is the trusted CAs in PEM format. Outside
+    /// tests, the hook is null.
+    /// </summary>
     public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
 
     /// <summary>The clock for the delays between AWS calls. An in-memory simulated run replaces it with a virtual clock.</summary>

@@ -8,7 +8,7 @@ internal enum Change
     /// <summary>The call creates something that the cluster does not use yet: an image, a revision or a snapshot.</summary>
     Prepares,
 
-    /// <summary>The call changes the cluster, its secrets or its infrastructure.</summary>
+    /// <summary>An API call with a lasting effect on the cluster, its secrets or its infrastructure.</summary>
     Lasts,
 }
 

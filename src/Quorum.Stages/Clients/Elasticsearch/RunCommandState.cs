@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Clients.Elasticsearch;
 
-/// <summary>A script that the bastion runs instead of sending a single request.</summary>
+/// <summary>
+/// A script that runs on the bastion and sends many Elasticsearch requests in one SSM command, for example to compute an index's checksum.
+/// </summary>
 /// <param name="Name">The name of the job's script.</param>
 /// <param name="Limit">The job's time limit.</param>
 internal sealed record BastionJob(string Name, JsonObject Order, TimeSpan Limit);

@@ -50,7 +50,7 @@ public sealed record UpgradeObstacles(
         const string reindex = "reindex or delete each index", assistant = "you can also use Kibana's Upgrade Assistant";
         const string block = "make the index read-only: PUT /<index>/_block/write (on 8.18 or later)";
         var (name, made) = (index.Name, MajorOf(index));
-        var what = $"The index {name} was created by Elasticsearch {made}.x. Nodes of {major}.x would not start while this index";
+        var what = $"The index {name} was created by Elasticsearch {made}.x. Nodes of {major}.x would not start while this old index";
         if (major < ReadsOlderIndices || made < major - 2) return new($"{what} exists", $"{reindex}; {assistant}");
 
         var isArchive = Major(index.All[Created]) < major - 2;
@@ -61,7 +61,8 @@ public sealed record UpgradeObstacles(
         {
             return new(
                 $"{what} is a follower in cross-cluster replication",
-                $"reindex the leader index and follow the new index, or stop the replication permanently: POST /{name}/_ccr/pause_follow, "
+                $"reindex the leader index and follow the new index. Alternatively, keep the old index as read-only data. "
+                    + $"To do that, stop the replication permanently: POST /{name}/_ccr/pause_follow, "
                     + $"POST /{name}/_close, POST /{name}/_ccr/unfollow, POST /{name}/_open, then {block}");
         }
         var isBlocked = index.IsOn("index.blocks.write") || index.IsOn("index.blocks.read_only");

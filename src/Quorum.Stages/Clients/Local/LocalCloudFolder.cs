@@ -11,7 +11,7 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     private const string Mounts = "/proc/self/mounts";
 
     /// <summary>
-    /// Returns whether an embedded AWS holds the folder's lock. A moved folder stays locked, but a copied folder is not locked.
+    /// Returns true if a running embedded AWS has locked the state folder. This works even if the user has moved the checkout.
     /// </summary>
     public bool IsLocked()
     {
@@ -113,7 +113,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
     {
         if (!WasStartedForThisPath(pid)) return false;
 
-        // Skip an embedded AWS for which the same path leads to a different folder, as can happen in a container.
+        // Leave the process alone if it cannot see our marker file. It then has its own file system, for example in a container, and its
+        // state folder only happens to have the same path as ours.
         var seesThisFolder = File.Exists($"{Processes}/{pid}/root{marker}");
         if (!seesThisFolder) return false;
 

@@ -20,7 +20,9 @@ public sealed record LocalCloudHealth(
     [JsonInclude]
     internal string? Platform { get; init; }
 
-    /// <summary>The only region that the embedded AWS serves. Null until the first write request.</summary>
+    /// <summary>
+    /// The one region that the embedded AWS simulates: the region in which its first resource was created. Null until then.
+    /// </summary>
     [JsonInclude]
     internal string? Region { get; init; }
 }
@@ -80,7 +82,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         }
         catch (IOException)
         {
-            // The pid file is being deleted or, on Windows, is still being written.
+            // Report no port. The embedded AWS is just deleting or writing its pid file, so it is stopping or has not finished starting.
             return null;
         }
     }
@@ -95,7 +97,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
         if (!File.Exists(programFile))
             throw new StageException(
                 $"The embedded AWS is not built: {Path.GetRelativePath(settings.Root, programFile)} is missing.",
-                $"compile all projects by running any command, such as {Advice.To("--help")}");
+                $"delete the folder build/bin to force a recompile, then run any command, such as {Advice.To("--help")}");
 
         if (running is not null) await ShutDownAsync(running, forget: false, cancellation);
         if (await LocalMachine.Current.HostAsync(settings.LocalFolder, Port)) return ((await FindAsync(cancellation))!, true);

@@ -9,7 +9,7 @@ internal class LocalMachine
 
     public virtual bool HasExited(int pid) => !Processes.IsAlive(pid);
 
-    /// <summary>Starts the embedded AWS inside this process.</summary>
-    /// <returns>False if the embedded AWS needs a separate process, which is always the case on a real machine.</returns>
+    /// <summary>Does nothing by default. Tests override this method to run the embedded AWS inside the test process.</summary>
+    /// <returns>True if the embedded AWS was started. If false, the caller starts it as a separate process.</returns>
     public virtual Task<bool> HostAsync(string folder, int port) => Task.FromResult(false);
 }

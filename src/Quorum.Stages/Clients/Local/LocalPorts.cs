@@ -14,7 +14,10 @@ internal sealed class LocalPorts(QuorumSettings settings)
     // The file has two lines: the configured port, and the port that was used instead.
     private string Note => Path.Combine(settings.LocalFolder, "port");
 
-    /// <summary>The port that was used last time, or <c>LocalPort</c> if that setting has changed since.</summary>
+    /// <summary>
+    /// The port to try first for the embedded AWS. This is the <c>LocalPort</c> setting, unless an earlier run found that port busy and
+    /// saved a substitute for it.
+    /// </summary>
     public int Remembered => ReadNote() ?? settings.LocalPort;
 
     /// <summary>Returns the remembered port if it is free, or else the first free one from <c>LocalPort</c>.</summary>

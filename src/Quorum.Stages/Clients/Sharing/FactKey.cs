@@ -9,10 +9,15 @@ internal enum Topic
     /// <summary>One SSM parameter, or all parameters under a path. Writing a different parameter does not invalidate it.</summary>
     Parameter,
 
-    /// <summary>An AWS resource, such as a service or an instance. Writing an SSM parameter does not invalidate it.</summary>
+    /// <summary>
+    /// A cached description of an AWS resource, such as an ECS service. It is discarded when Quorum changes any AWS resource other than an
+    /// SSM parameter.
+    /// </summary>
     Resource,
 
-    /// <summary>A value that is derived from several reads. Every write invalidates it.</summary>
+    /// <summary>
+    /// A cached finding, such as "the cluster has a master". It is discarded when Quorum changes an AWS resource or an SSM parameter.
+    /// </summary>
     Conclusion,
 
     /// <summary>
@@ -21,7 +26,10 @@ internal enum Topic
     /// </summary>
     Route,
 
-    /// <summary>The Pulumi state, which takes seconds to export. It stays cached between polls and after Quorum's own API writes.</summary>
+    /// <summary>
+    /// The cached Pulumi state, which takes seconds to export. Only Pulumi changes the state, so Quorum's direct calls to AWS do not
+    /// invalidate it.
+    /// </summary>
     Stack,
 }
 
@@ -31,8 +39,8 @@ internal enum Topic
 internal sealed record FactKey(Topic Topic, object Key, string? Parameter = null)
 {
     /// <summary>
-    /// True for node addresses and the Pulumi state. These stay cached between polls, even when caching is turned off for all other values.
-    /// A failure to read them is not cached.
+    /// True if the value stays cached while Quorum waits for something, such as a node's restart. This applies to the nodes' addresses,
+    /// which are only used to connect, and to the Pulumi state, which only Pulumi changes.
     /// </summary>
     public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
 }

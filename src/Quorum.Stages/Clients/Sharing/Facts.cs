@@ -33,7 +33,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
         }
         catch (OperationCanceledException) when (result != own.Task && !cancellation.IsCancellationRequested)
         {
-            // The caller that started the shared read was cancelled, but this caller still needs the value.
+            // This caller was waiting for another caller's identical request, which has been cancelled. Send the request again.
             return await read();
         }
     }

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// Chooses which commit Quorum's advice tells the user to check out. If deploying that commit would revert a deployed change, no commit is
-/// recommended.
+/// Chooses the commit for advice such as "git switch --detach COMMIT, then Deploy". The commit must match what is already deployed, so that
+/// a user who repairs the cluster neither deploys new changes nor reverts deployed ones.
 /// </summary>
 internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch main)
 {
@@ -16,18 +16,19 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     /// <summary>Returns the commit to check out in order to finish an unfinished deployment.</summary>
     public DeployedCheckout ToFinish(DeployedCommit unfinished)
     {
-        // The interrupted command saved only its commit id. Look that commit up in the deployed state of the nodes and the stack, to find
-        // out whether uncommitted edits were deployed with it.
+        // The unfinished deployment may have included uncommitted edits, which are needed to finish it. Only the records of the nodes and
+        // of the stack mention such edits, so prefer those records to the bare commit id.
         var reached = new[] { deployed.Tried, deployed.Stack }.Select(part => part?.Commit);
         var source = reached.FirstOrDefault(commit => commit?.Id == unfinished.Id) ?? unfinished;
 
-        // If this checkout started the deployment, recommend its current commit even if it has no uncommitted edits now. A deployment is
-        // also marked as edited when it only used command-line options, and the suggested command repeats those options.
+        // If the deployment was started from this checkout at its current commit, the user can finish it from here. Otherwise, find a
+        // commit that contains the files that were being deployed.
         var commit = IsFromHere(source) ? source.Id : WithItsEdits(source);
         return new(commit, commit) { Here = Here };
     }
 
-    /// <param name="basePart">The part of the cluster, such as its nodes, whose commit should be deployed again.</param>
+    /// <summary>Returns the commits from which the user can redeploy the cluster without introducing new changes.</summary>
+    /// <param name="basePart">The record of the deployment to repeat, usually the last deployment of the nodes.</param>
     public DeployedCheckout ToRepeat(DeployedPart basePart)
     {
         var stack = deployed.Stack is { Commit: not null } recorded ? recorded : basePart;
@@ -37,8 +38,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var lacksOptions = hasOtherStack && OptionsOf(basePart) != stack.Content;
         var lacksTheStack = lacksTheRelease || lacksOptions || Lacks(basePart, stack, "infra");
 
-        // A failed roll may have been caused by a change to the Pulumi stack, which sets the nodes' heap and roles. Do not recommend an
-        // older commit while that stack change is still deployed, because the roll could fail again.
+        // If the stack is newer than the nodes, the suggested command skips ProvisionInfra, and so keeps the newer stack. After a failed
+        // roll that is unsafe, because the stack's heap size or node roles may have caused the failure.
         var hasFailed = deployed.Tried is not null || deployed.Rejected is not null;
         var isUnsafe = lacksTheRelease || (lacksTheStack && hasFailed) || Lacks(basePart, definitions, "cluster");
 
@@ -60,8 +61,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
         var head = _checkout.Head();
         if (head is null || _checkout.IsReachable(source.Id) || source.Id == Here) return source.Id;
 
-        // A commit of the main branch that is missing from this clone has probably not been fetched yet, so it is still recommended. The
-        // exception is a CI job with a full clone: there, a missing commit no longer exists.
+        // If the deployed commit was on the main branch and this clone lacks it, assume that the user can fetch it. Do not assume so in a
+        // CI job with a full clone, which has already fetched everything.
         var isUnfetched = source.Base is null && _checkout.TimeOf(source.Id) is null;
         if (isUnfetched && (_checkout.IsShallow() || !main.IsWorkflowsCheckout)) return source.Id;
 
@@ -69,8 +70,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Returns the commit that reproduces a deployment of commit X plus uncommitted edits. Returns X if the edits are still uncommitted in
-    /// this checkout. Otherwise returns the later commit in which exactly these edits were committed, or null.
+    /// Returns the commit to check out to get the deployed files, including any edits that were uncommitted at the time. Returns null if
+    /// those edits are neither in this working tree nor in a later commit.
     /// </summary>
     private string? WithItsEdits(DeployedCommit source)
     {
@@ -83,8 +84,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     private bool IsFromHere(DeployedCommit source) => source.Id == Here && source.HasItsEditsIn(root);
 
     /// <summary>
-    /// Returns whether redeploying the commit of <paramref name="basePart"/> could revert deployed changes to a folder. For example, the
-    /// nodes' commit may lack a change to infra/ that the stack (<paramref name="other"/>) already has.
+    /// Returns true if the commit of one deployment may lack changes that another deployment made to a folder. For example, if a run
+    /// updated the stack and then failed, the nodes are still at an older commit, which lacks the changes to infra/.
     /// </summary>
     private bool Lacks(DeployedPart basePart, DeployedPart? other, string folder)
     {
@@ -94,8 +95,8 @@ internal sealed class AdvisedCommits(Deployed deployed, string root, MainBranch 
     }
 
     /// <summary>
-    /// Returns the hash of the profile's infrastructure settings at the time when the nodes were deployed. Returns null if the given part
-    /// of the cluster, such as the stack, was deployed from a different commit or with different edits than the nodes.
+    /// Returns the hash of the infrastructure settings that a deployment used, or null if it is unknown. The hash is read from the nodes'
+    /// record, so it is known only if the nodes were deployed from the same files.
     /// </summary>
     private string? OptionsOf(DeployedPart basePart) =>
         deployed.Nodes is { } nodes && AreOfOneSource(basePart, nodes) ? nodes.OnStack : null;

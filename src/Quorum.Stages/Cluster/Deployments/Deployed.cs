@@ -16,8 +16,8 @@ internal sealed record DeployedPart(string? Content = null, string? From = null,
     public DeployedCommit? Commit => DeployedCommit.Parse(From);
 
     /// <summary>
-    /// The id of the manifest (the list of deployed settings and files) in the deployment history. Null if a release before 1.4.0 deployed
-    /// this part of the cluster.
+    /// The id under which the deployment history stores the list of deployed settings and files. Quorum releases before 1.4.0 did not
+    /// record it.
     /// </summary>
     public string? Manifest { get; init; }
 
@@ -25,7 +25,7 @@ internal sealed record DeployedPart(string? Content = null, string? From = null,
     public string? Roll { get; init; }
 
     /// <summary>
-    /// The hash of the profile's infrastructure settings at the time when the nodes were deployed. Null for other parts of the cluster.
+    /// The hash of the infrastructure settings that the profile had when the nodes were deployed. Only the nodes' record has it.
     /// </summary>
     public string? OnStack { get; init; }
 }
@@ -48,7 +48,10 @@ internal sealed record Deployed
     /// <summary>The files of Kibana's image.</summary>
     public DeployedPart? Kibana { get; init; }
 
-    /// <summary>A deployment that has already added and removed logins, but has not yet applied the rest of <c>cluster/</c>.</summary>
+    /// <summary>
+    /// Records the commit that the logins were deployed from. Deploy applies logins before the rest of <c>cluster/</c>, and clears this
+    /// record when it applies the rest.
+    /// </summary>
     public DeployedPart? Logins { get; init; }
 
     /// <summary>The node configuration before its last change.</summary>
@@ -73,8 +76,8 @@ internal sealed record Deployed
     public string[]? KeptVersions { get; init; }
 
     /// <summary>
-    /// Hashes of the last two values that this release wrote to <c>roll/deployed-commit</c>. If the parameter has any other value, an older
-    /// Quorum release has deployed since.
+    /// Hashes of the current and the previous value of the SSM parameter <c>roll/deployed-commit</c>. Older Quorum releases update that
+    /// parameter but not these hashes, so a mismatch shows that an older release has deployed.
     /// </summary>
     public string[]? Mirrored { get; init; }
 
@@ -95,9 +98,9 @@ internal sealed record Deployed
         _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
         { Commit: { } from } =>
             $"the nodes were rolled back from commit {from.Commit}, "
-                + "and the rollback stays in effect until you revert or correct the faulty change in the repository",
+                + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git",
         _ => "the nodes were rolled back, "
-            + "and the rollback stays in effect until you revert or correct the faulty change in the repository",
+            + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git",
     };
 
     public static IEnumerable<string> ManifestsOf(params DeployedPart?[] parts) => parts.Select(part => part?.Manifest).OfType<string>();

@@ -5,8 +5,8 @@ using Quorum.Foundation;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// The commit that a part of the cluster was deployed from. It is stored in the format
-/// <c>ID [edited-in PLACE] [made TIME] [after ID TIME] [base ID] [files HASH] [edits HASH]</c>.
+/// The git commit from which the stack, the nodes or the <c>cluster/</c> folder was deployed. It is stored in SSM as one line: the commit
+/// id, followed by optional named fields.
 /// </summary>
 /// <param name="EditedIn">Identifies the checkout if the deployment included uncommitted edits or command-line options. Otherwise
 /// null.</param>
@@ -24,8 +24,8 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     public string Id => Commit.Id;
 
     /// <summary>
-    /// The newer commit that was deployed before, if this deployment went back in history. For example, take commits A, B and C. If C is
-    /// deployed and then A, this value is C, so Quorum can still tell that a checkout of B is outdated.
+    /// The newest commit that was ever deployed, if an older commit has been deployed since. Otherwise null. Quorum compares checkouts with
+    /// this commit, so that deploying an old commit once does not make outdated checkouts appear current.
     /// </summary>
     public DatedCommit? WentBackFrom { get; init; }
 
@@ -40,8 +40,8 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
     public string? Files { get; init; }
 
     /// <summary>
-    /// The hash of the uncommitted edits, from <see cref="Checkout.Edits"/>. Null if there were none. Also null if command-line options
-    /// were used, because no commit can match such a deployment.
+    /// The hash of the uncommitted edits that were deployed. Quorum uses it to recognize these edits once they are committed. Null if there
+    /// were no edits, or if an option such as <c>--infra-options</c> also changed the configuration.
     /// </summary>
     public string? Edits { get; init; }
 
@@ -89,7 +89,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
 
-    /// <summary>Returns true if no uncommitted edits were deployed, or if they came from this checkout.</summary>
+    /// <summary>Returns false if the deployment included uncommitted edits from another checkout, such as a colleague's.</summary>
     public bool HasItsEditsIn(string root) => EditedIn is null || EditedIn == PlaceOf(root);
 
     public override string ToString()

@@ -45,8 +45,9 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         if (unfinished is not null) facts[0] += ", only partly deployed";
         else if (nodes.EditedIn is not null) facts[0] += ", with uncommitted edits or command-line options";
 
-        // After a rollback, recommend redeploying the commit that the cluster/ folder was last deployed from. This is safe even if that
-        // commit contains the faulty change, because Deploy does not apply a rolled-back change to the nodes again.
+        // Choose the commit to suggest if a repair needs a deployment. Rollback reverts the nodes but not cluster/, so after a rollback
+        // choose the commit of cluster/: the nodes' older commit would revert that folder too. Deploy still leaves the rolled-back change
+        // off the nodes.
         DeployedPart?[] parts = [rollback is null ? null : deployed.Definitions, deployed.Nodes, deployed.Stack];
         var part = Array.Find(parts, each => each?.Commit is not null);
         var commits = new AdvisedCommits(deployed, root, main);
@@ -88,8 +89,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         (checkout.Count(from, to), checkout.Count(to, from)) switch
         {
             (0, 0) => "at that commit",
-            (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead",
-            (0, var behind) => $"{Words.Count(behind, "commit")} behind",
+            (var ahead, 0) => $"{Words.Count(ahead, "commit")} ahead of {Checkout.Short(from)}",
+            (0, var behind) => $"{Words.Count(behind, "commit")} behind {Checkout.Short(from)}",
             var (ahead, behind) => $"{Words.Count(ahead, "commit")} ahead and {behind} behind",
         };
 }

@@ -62,8 +62,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Stack);
 
     /// <summary>
-    /// Records the commit that <c>cluster/</c> is deployed from. Call this before applying the folder. Otherwise an interrupted run could
-    /// remove a user without recording its commit, and an outdated checkout could then add the user back unnoticed.
+    /// Records the commit that <c>cluster/</c> is deployed from. Later runs compare their checkout with this commit, to detect that they
+    /// would undo its changes. Call this before applying the folder, so that an interrupted run's changes are protected too.
     /// </summary>
     public Task NoteDefinitionsAsync(string content, Manifest manifest, CancellationToken cancellation) => ChangeAsync(
         now =>
@@ -76,8 +76,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         next => next.Definitions);
 
     /// <summary>Records the commit that the logins in <c>cluster/</c> are deployed from. Call this before changing any login.</summary>
-    /// <param name="keepsEarlier">True to also keep the commit of an earlier, interrupted deployment on record. Use it if that deployment
-    /// changed logins and this checkout lacks those changes.</param>
+    /// <param name="keepsEarlier">True if this checkout lacks login changes that an interrupted deployment made. That deployment's commit
+    /// then stays recorded too, so that Quorum can still detect a run that would undo those changes.</param>
     public Task NoteLoginsAsync(string content, bool keepsEarlier, CancellationToken cancellation) => ChangeAsync(
         now =>
         {
@@ -89,8 +89,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         cancellation,
         next => next.Logins);
 
-    /// <param name="running">The Elasticsearch versions of the running nodes. Empty if an earlier run already recorded them and stopped the
-    /// nodes.</param>
+    /// <summary>Records which Elasticsearch versions wrote the data volumes, before Destroy stops the nodes.</summary>
+    /// <param name="running">The nodes' versions. If empty, as when Destroy is resumed, the record is left unchanged.</param>
     public Task NoteVolumesAsync(IReadOnlyList<string> running, CancellationToken cancellation) => ChangeAsync(
         now => running.Count == 0 ? now : new(now.Deployed with { KeptVersions = [.. running] }, now.History with { RollbackPoint = null }),
         cancellation);
@@ -101,8 +101,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         : Task.CompletedTask;
 
     /// <summary>
-    /// Creates the deployment record for one part of the cluster, with this checkout's commit. Outside a git repository, the previously
-    /// recorded commit is kept.
+    /// Creates a record that says that something, such as the stack or the nodes, was deployed from this checkout's commit. Outside a git
+    /// repository, the record keeps the previous commit.
     /// </summary>
     public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
     {
@@ -114,7 +114,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     public int NumberIn(Deployed deployed) => Entry is { Result: null } open ? open.Number : (deployed.History?.Last ?? 0) + 1;
 
     /// <summary>Applies a change to the record of what is deployed, and writes only the SSM parameters that differ.</summary>
-    /// <param name="mirrored">Selects the part of the cluster whose commit is also stored for older Quorum releases to read.</param>
+    /// <param name="mirrored">Selects the record, such as the stack's, whose commit is copied to the SSM parameter
+    /// <c>roll/deployed-commit</c>. Older Quorum releases read only that parameter.</param>
     public async Task ChangeAsync(
         Func<DeploymentRecord, DeploymentRecord> step, CancellationToken cancellation, Func<Deployed, DeployedPart?>? mirrored = null)
     {
@@ -173,9 +174,8 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         var own = RecordStore.Parse<Deployed>(text, HistoryStore.Format) ?? new() { IsDamaged = text is not null };
         if (DeployedCommit.Parse(commit) is null || own.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return (own, commit);
 
-        // The last deployment used an older Quorum release, which records one commit for the stack, the nodes and cluster/ together. It
-        // does not record its own version, so the stored version is that of the newer release used before. Keep the stored version: it
-        // tells the next update which release the cluster was downgraded from.
+        // Quorum was downgraded, and the older release has deployed. It recorded only one commit, so use that commit for the stack, the
+        // nodes and cluster/. Keep the release numbers from before the downgrade, because the older release records none.
         DeployedPart? FromOlderRelease(DeployedPart? part) => new(From: commit, Release: part?.Release);
         var parts = new Deployed
         {

@@ -32,7 +32,7 @@ internal static partial class WordWrap
     /// <summary>A command, with any environment variables that are set before it.</summary>
     private const string Command = $"[(`]?(?:[A-Z_]+={Word} )*(?:{OwnCommand}|{OtherCommand}|{Request})";
 
-    /// <summary>A number with its unit, such as "5 GiB" or "ec2 Subnet × 6".</summary>
+    /// <summary>Matches a quantity that must stay on one line: a size such as "5 GiB", or a count such as "ec2 Subnet × 6".</summary>
     private const string Amount = @"(?:\w+ )?\S+ × \S+|[\d.]+ (?:[s%]|[GM]iB|USD)(?!\w)\S*";
 
     /// <param name="indent">The indentation of continuation lines. By default, it follows the line's own indentation.</param>

@@ -1,28 +1,30 @@
 namespace Quorum.Running.Unfinished;
 
 /// <summary>
-/// The cluster problems that are fixed by finishing an interrupted command. For such a problem, <c>Status</c> recommends the command
-/// instead of a runbook.
+/// The kinds of problem that a user can fix by rerunning an interrupted command. If <c>Status</c> finds such a problem, it recommends the
+/// rerun instead of a runbook.
 /// </summary>
 internal enum FixedProblems
 {
     Nothing,
 
-    /// <summary>The command starts stopped slots, even if there is no master.</summary>
+    /// <summary>Rerunning the interrupted command, such as Restart, starts stopped slots, even if the cluster has no master.</summary>
     StoppedSlots,
 
-    /// <summary>The command starts stopped slots, and forms the cluster if it never had a master.</summary>
+    /// <summary>Rerunning an interrupted Deploy starts stopped slots, and forms the cluster if it never had a master.</summary>
     StoppedOrNewSlots,
 
-    /// <summary>The command recovers slots, including slots that fail because of their latest task definition revision.</summary>
+    /// <summary>Rerunning an interrupted Rollback fixes slots that are down, even if a faulty task definition is the cause.</summary>
     AnySlots,
 
-    /// <summary>The command finishes rotating the secrets. It also starts stopped slots if the cluster responds.</summary>
+    /// <summary>
+    /// Rerunning an interrupted RotateSecrets starts stopped slots. The cluster must be reachable, because RotateSecrets queries it first.
+    /// </summary>
     RotatedSlots,
 
     /// <summary>
-    /// The command returns a slot to the cluster after WipeSlot has erased the slot's data. It also starts other stopped slots if the
-    /// cluster responds.
+    /// Rerunning an interrupted WipeSlot brings the wiped slot back into the cluster. If the cluster is reachable, the rerun also starts
+    /// any other stopped slot.
     /// </summary>
     WipedSlot,
 
@@ -30,6 +32,6 @@ internal enum FixedProblems
 
     LostData,
 
-    /// <summary>The command destroys the cluster, so no problem remains.</summary>
+    /// <summary>Rerunning an interrupted Destroy removes the cluster, so Status recommends the rerun whatever problem it finds.</summary>
     Everything,
 }

@@ -18,8 +18,8 @@ internal static class UnfinishedWorkRules
     private static readonly string[] Rolls = ["RollService", "Rollback", "RefreshInstances", "Restart", "RenewDue", "RotateSecrets"];
 
     /// <summary>
-    /// Allows rolls, and commands that restart no node, while earlier work is unfinished. Failure drills are not allowed, because they must
-    /// not disrupt a cluster that is half changed.
+    /// The rule for most interrupted commands: the user may still run rolling restarts, and commands that restart no node. Drill is
+    /// refused, because it would break a node on purpose in a half-changed cluster.
     /// </summary>
     private static readonly WorkHandlingRule AllowsRolls = Allows([.. NonRestarting, .. Rolls]);
 
@@ -71,7 +71,7 @@ internal static class UnfinishedWorkRules
             FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
             Refuses("MoveIn").If("the move's last round has already begun to allow writes", Overlaps.HasBegunToAllowWrites),
             DroppedBy("MoveIn").If(
-                "it abandons the same move, or omits the `--move-last` or `--move-give-up` of the unfinished run", Overlaps.IsTheSameMove),
+                "you add `--move-give-up`, or omit the unfinished run's `--move-last` or `--move-give-up`", Overlaps.IsTheSameMove),
             AllowsRolls),
 
         Login("Application"),

@@ -17,8 +17,9 @@ internal sealed class Work
     private Change _change;
     private bool _isForgotten;
 
-    /// <param name="found">The unfinished work of earlier runs, newest first.</param>
-    /// <param name="meet">Decides how this command handles each unfinished entry.</param>
+    /// <summary>Prepares to track the current command, so that a later run can resume it after an interruption.</summary>
+    /// <param name="found">The commands that earlier runs left unfinished, newest first.</param>
+    /// <param name="meet">Decides what the current command does about each of them, such as resuming or abandoning it.</param>
     public Work(WorkStore store, WorkRecord own, IReadOnlyList<WorkRecord> found, Func<WorkRecord, WorkHandling> meet)
     {
         _store = store;
@@ -49,7 +50,7 @@ internal sealed class Work
     /// <summary>Shows a message to the user.</summary>
     public Action<string> Say { get; set; } = _ => { };
 
-    /// <summary>Returns the unfinished earlier commands that get the specified handling, e.g. all those that this run resumes.</summary>
+    /// <summary>Filters the commands that previous runs left unfinished by what this run does about them, such as resuming them.</summary>
     public IReadOnlyList<WorkRecord> HandledAs(WorkHandling how) => [.. _byHandling[how]];
 
     /// <summary>
@@ -94,8 +95,8 @@ internal sealed class Work
     private IReadOnlyList<WorkRecord> WhileAtWork(Change change) => [_own!, .. Others(change)];
 
     /// <summary>
-    /// Returns the unfinished commands of earlier runs that must stay recorded. A command that this run abandons stays recorded until this
-    /// run has actually changed the cluster.
+    /// Returns the other unfinished commands that must stay listed in SSM. For example, Rollback supersedes an unfinished Deploy, but the
+    /// Deploy stays listed until Rollback makes its first change, in case Rollback fails before then.
     /// </summary>
     private List<WorkRecord> Others(Change change)
     {
@@ -119,7 +120,8 @@ internal sealed class Work
         await _store.WriteAsync(kept);
         _stored = works;
         foreach (var lost in works.Skip(kept.Count))
-            Say($"The record of unfinished commands is full, so Quorum no longer tracks the unfinished {lost}: {lost.Finish}");
+            Say($"Status will no longer remind you of the unfinished {lost}, because too many commands are unfinished. "
+                + $"This run continues. Afterwards, {lost.Finish}");
     }
 
     private async Task InTurnAsync(Func<Task> step)

@@ -6,10 +6,10 @@ namespace Quorum.Running.Unfinished;
 /// </summary>
 internal enum WorkHandling
 {
-    /// <summary>The command does its own work, and the earlier work stays recorded.</summary>
+    /// <summary>The new command runs normally. The interrupted command stays listed in SSM, so that the user can finish it later.</summary>
     Leaves,
 
-    /// <summary>The command abandons the earlier work, because it takes the cluster to a different state.</summary>
+    /// <summary>The new command supersedes the interrupted command. For example, Rollback supersedes an interrupted Deploy.</summary>
     Drops,
 
     /// <summary>The command finishes the earlier work.</summary>

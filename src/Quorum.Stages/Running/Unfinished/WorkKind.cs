@@ -2,9 +2,9 @@ using Quorum.Foundation;
 
 namespace Quorum.Running.Unfinished;
 
-/// <summary>The rules for one kind of unfinished command. It is a row in <see cref="UnfinishedWorkRules"/>.</summary>
-/// <param name="Commands">The unfinished commands that the rules apply to, e.g. Deploy.</param>
-/// <param name="Again">Text for the manual that says what happens if the user runs the unfinished command again.</param>
+/// <summary>Defines what may run after a command was interrupted. It is a row in <see cref="UnfinishedWorkRules"/>.</summary>
+/// <param name="Commands">The interrupted commands that share this row, e.g. Deploy and RollService.</param>
+/// <param name="Again">What rerunning the interrupted command does. This text appears in the manual.</param>
 internal sealed record WorkKind(string[] Commands, string Again, FixedProblems Fixes, params WorkHandlingRule[] Rules);
 
 /// <summary>A rule for how the listed commands handle an earlier run's unfinished work.</summary>

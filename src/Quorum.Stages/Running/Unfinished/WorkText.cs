@@ -19,7 +19,8 @@ internal static class WorkText
         RecordStore.Parse<WorkRecord[]>(text, Format) is { } works && works.All(IsValid) ? works : null;
 
     /// <summary>
-    /// Shortens the list until it fits into an SSM parameter. Removes the longest options first, then the oldest entries.
+    /// Shortens the list of unfinished commands until it fits into an SSM parameter. First, commands with very long command lines lose
+    /// their options. If that is not enough, the oldest commands are dropped.
     /// </summary>
     public static IReadOnlyList<WorkRecord> Fit(IReadOnlyList<WorkRecord> works)
     {

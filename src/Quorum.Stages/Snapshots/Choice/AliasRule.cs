@@ -3,11 +3,10 @@ using System.Text.RegularExpressions;
 namespace Quorum.Snapshots.Choice;
 
 /// <summary>
-/// Decides whether an index is restored with its aliases. The goal is to leave aliases that are in use unchanged. For example, if an alias
-/// now points to shop-v2, then shop-v1 is restored without aliases. An index with no such successor is restored with its aliases, and then
-/// removed from any alias that was already in use.
+/// Keeps a restore from changing the aliases that other indices now use. A snapshot's aliases cannot be read in advance, so Quorum guesses
+/// from the index names: if an alias points to shop-v2, then shop-v1 is restored without aliases.
 /// </summary>
-/// <remarks>Successors are recognized by their names, because a snapshot's aliases cannot be read before the restore.</remarks>
+/// <remarks>If the guess misses a conflict, Quorum removes the restored index from that alias as soon as the restore has begun.</remarks>
 /// <param name="today">The indices and data streams that each alias currently points to.</param>
 /// <param name="restored">The indices and data streams to restore.</param>
 internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> today, IReadOnlySet<string> restored)
@@ -43,19 +42,23 @@ internal sealed partial class AliasRule(IReadOnlyDictionary<string, string[]> to
         if (visible is [] || !byMoved.Contains("")) yield break;
 
         yield return $"  aliases are restored, except these, which other indices now use: {RestoreSelection.Listed(visible)}";
-        yield return "          during the restore, such an alias may briefly point to a restored index too, so requests to it can fail";
+        yield return "          Elasticsearch may restore these too; Quorum undoes that at once, but requests to them can briefly fail";
         yield return "          to avoid this, restore under other names with --restore-prefix";
-        yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: they drop rejected events";
+        yield return $"          or first stop the shippers that write to {RestoreSelection.Listed(visible)}: "
+            + "Beats and Logstash drop rejected events";
     }
 
-    /// <summary>Returns the aliases that now point to another generation of the index, such as shop-v2 instead of shop-v1.</summary>
+    /// <summary>
+    /// Guesses which aliases have moved from the named index to another version of it. Two indices count as versions of each other if their
+    /// names differ only in a suffix, such as shop-v1 and shop-v2.
+    /// </summary>
     public string[] MovedFrom(string name)
     {
         var stem = Stem(name);
         return [.. _inUse.Where(alias => HasMoved(alias.Key, alias.Value)).Select(alias => alias.Key)];
 
-        // Similar names do not always mean versions of one index: tenant-2 does not replace tenant-1. A digit in the alias, such as t2, is
-        // taken as a sign that the indices are unrelated.
+        // A numbered alias probably belongs to just one index. For example, if alias t2 points to index tenant-2, do not conclude that the
+        // alias has moved there from tenant-1.
         bool HasMoved(string alias, string[] holders)
         {
             var isPartOfName = name.Contains(alias.TrimStart('.'), StringComparison.Ordinal);

@@ -13,8 +13,8 @@ internal sealed class DrillChoice(
     ElasticsearchClient client, IReadOnlyList<IndexSettings> indices, IReadOnlyDictionary<string, string[]> streams)
 {
     /// <summary>
-    /// How many indices a restore drill queries for their document count at a time. The drill restores the most suitable of these indices,
-    /// and keeps the others as fallbacks.
+    /// The batch size in which a restore drill counts the documents of candidate indices. The drill stops at the first batch that has a
+    /// non-empty index.
     /// </summary>
     private const int ShortList = 4;
 

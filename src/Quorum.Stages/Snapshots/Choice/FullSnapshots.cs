@@ -36,8 +36,8 @@ internal static partial class FullSnapshots
         snapshot is { Complete: true, Ended: not null, LacksGlobalState: false } && !IsScratch(snapshot.Snapshot);
 
     /// <summary>
-    /// Returns Quorum's latest full snapshot and all later snapshots, as candidates for <see cref="Newest"/>. To save requests, it loads
-    /// only one index list for each user-defined SLM policy: the list of that policy's latest snapshot.
+    /// Returns the snapshots that could be the newest one with all of the cluster's indices: the last one that Quorum took, and every later
+    /// one, such as those of the team's own SLM policies. <see cref="Newest"/> chooses among them.
     /// </summary>
     public static async Task<List<SnapshotInfo>> ReadRecentAsync(
         ElasticsearchClient client, string repository, CancellationToken cancellation)
@@ -90,10 +90,10 @@ internal static partial class FullSnapshots
     }
 
     /// <summary>
-    /// Returns earlier snapshots that show which indices the cluster had when the specified snapshot was taken. A snapshot taken outside
-    /// Quorum counts as full only if it contains all of those indices.
+    /// Returns the earlier snapshots to compare a snapshot with, to detect whether it skipped any index. These are the last one that Quorum
+    /// took, and others from about the day before.
     /// </summary>
-    /// <param name="isUnread">Returns true if a snapshot's indices are not loaded yet, so that it may contain any index.</param>
+    /// <param name="isUnread">Returns true if a snapshot's index list has not been loaded yet.</param>
     public static List<SnapshotContent> Witnesses(
         SnapshotContent snapshot, IReadOnlyList<SnapshotContent> all, Func<SnapshotContent, bool> isUnread)
     {
@@ -102,8 +102,8 @@ internal static partial class FullSnapshots
         var lastOwn = own.FirstOrDefault(other => isUnread(other) ? IsComplete(other) : MayBeFull(other));
         return earlier.FindAll(other => ReferenceEquals(other, lastOwn) || IsRecentAndOther(other));
 
-        // Ignore earlier snapshots of the same policy. A policy always selects the same indices, so an index that is missing from its newer
-        // snapshot was deleted rather than omitted.
+        // Do not compare two snapshots of one SLM policy. Both used the same index patterns, so a difference between them does not show
+        // that the newer snapshot skipped an index.
         bool IsRecentAndOther(SnapshotContent other) =>
             snapshot.Started - other.Started <= Recently
             && !IsScratch(other.Snapshot)

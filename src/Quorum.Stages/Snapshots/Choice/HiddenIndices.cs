@@ -10,7 +10,10 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal static partial class HiddenIndices
 {
-    /// <summary>Returns the cluster's state for planning, as if the empty hidden indices were already deleted. Changes nothing.</summary>
+    /// <summary>
+    /// Returns the cluster's state without the empty alert indices that a new Kibana creates (the placeholders). A full restore deletes
+    /// these indices, so its plan must treat their names as free.
+    /// </summary>
     public static async Task<RestoreSite> WithoutPlaceholdersAsync(
         ElasticsearchClient client,
         RestoreRequest request,
@@ -33,14 +36,13 @@ internal static partial class HiddenIndices
                 continue;
             }
 
-            // Do not restore indices with a higher rollover number than the cluster's newest index, because one of them would take the name
-            // that the next rollover needs.
+            // These hidden indices already have documents, so they stay. If they end at -000001, skip the snapshot's -000002 and later.
+            // Restoring those would take the name that the next rollover needs.
             var last = series.Max(StringComparer.Ordinal);
             skipped.AddRange(saved[series.Key].Where(name => string.CompareOrdinal(name, last) > 0));
         }
 
-        // To exclude a hidden index from the restore, add its name to the names in use. The restore skips hidden indices that already
-        // exist.
+        // Pretend that the indices to skip already exist, because a restore leaves out every hidden index that exists.
         return site with
         {
             Placeholders = placeholders,
@@ -56,9 +58,9 @@ internal static partial class HiddenIndices
     {
         if (!await AreEmptyAsync(client, site.Placeholders, site, cancellation))
             throw new StageException(
-                "The restore stopped, because a hidden index that it planned to replace is no longer empty. "
+                "The restore stopped, because it would overwrite new documents in a hidden index that was empty when the run began. "
                     + $"The index is one of {RestoreSelection.Listed(site.Placeholders)}. "
-                    + "If you run the restore again, it leaves that index unchanged.",
+                    + "If you run the restore again, it keeps that index and skips the snapshot's version of it.",
                 Advice.Again);
 
         foreach (var index in site.Placeholders) await client.DeleteIndexAsync(index, cancellation);

@@ -10,16 +10,16 @@ internal enum LifecycleFate
 {
     Nothing,
 
-    /// <summary>The policy rolls the index over, because it is the write index again and is older than <c>max_age</c>.</summary>
+    /// <summary>The restored index is a write index that is older than <c>max_age</c>, so its ILM policy would roll it over.</summary>
     RollsOver,
 
-    /// <summary>The policy gets stuck, because the index was the write index but no longer has its rollover alias.</summary>
+    /// <summary>The index was restored without its rollover alias, so its ILM policy would get stuck at the rollover step.</summary>
     Stalls,
 
     IsDeleted,
 }
 
-/// <summary>Reads a policy's phases as Elasticsearch applies them to a restored index.</summary>
+/// <summary>Predicts what an ILM policy will do to an index right after a restore, such as deleting it because of its age.</summary>
 internal static partial class LifecycleRule
 {
     /// <summary>

@@ -12,8 +12,11 @@ internal static class MountedIndices
     /// <summary>The prefixes that a lifecycle policy adds to the name of an index when it mounts the index.</summary>
     private static readonly string[] Prefixes = ["partial-", "restored-"];
 
-    /// <exception cref="StageException">A plan includes a mounted index, and no repository of this cluster could contain its
-    /// data.</exception>
+    /// <summary>
+    /// Refuses to restore searchable snapshot indices if the repository that they were mounted from is clearly not registered here.
+    /// </summary>
+    /// <exception cref="StageException">The restore includes such an index, and this cluster has only Quorum's own
+    /// repositories.</exception>
     public static async Task RequireNoneAsync(ElasticsearchClient client, List<RestorePlan> plans, CancellationToken cancellation)
     {
         var mounted = plans.SelectMany(plan => plan.Pending.Where(index => IsMounted(index, plan.Snapshot))).ToList();
@@ -24,15 +27,17 @@ internal static class MountedIndices
 
         var names = RestoreSelection.Listed(mounted.Select(index => index.Name));
         throw new StageException(
-            $"Nothing was changed: {names} cannot be restored, because the data of a searchable snapshot is in another repository.",
-            "on the old cluster, restore each mounted index (searchable snapshot) as a regular index in its place, "
+            $"Nothing was changed: {names} cannot be restored. Each index named here is a mounted searchable snapshot, "
+                + "whose data is in a repository that this cluster does not have.",
+            "on the old cluster, replace each mounted index with a regular index restored from the same data, "
                 + "and take a new snapshot\n"
                 + "or skip the mounted indices: list all other indices, including backing indices of data streams, with --restore-indices");
     }
 
     /// <summary>
-    /// Returns true if the index is a searchable snapshot. Its name must start with "partial-" or "restored-". Because a user can give a
-    /// regular index such a name too, the index must also have size 0 in the snapshot or belong to a data stream.
+    /// Guesses whether an index is a mounted searchable snapshot. ILM starts the names of such indices with "partial-" or "restored-". A
+    /// user could choose such a name too, so outside a data stream the index must also have been backed up with 0 bytes, as mounted indices
+    /// are.
     /// </summary>
     private static bool IsMounted(RestoredIndex index, SnapshotContent snapshot) =>
         Prefixes.Any(prefix => index.Name.StartsWith(prefix, StringComparison.Ordinal))

@@ -7,9 +7,8 @@ internal sealed class RestoredAliases(
     ElasticsearchClient client, string repository, RestorePlan plan, Action<string> warn)
 {
     /// <summary>
-    /// The block that keeps writes out of a restored index. Without it, an index that used to be an alias's write index would receive the
-    /// alias's writes as soon as its restore begins. The flood-stage block is used because clients retry its 429 response, and because it
-    /// overwrites none of the team's settings.
+    /// The index setting with which Quorum briefly blocks writes to a restored index. The index comes back with its old aliases, and could
+    /// otherwise receive writes that are meant for a newer index. This block responds with 429, which clients retry.
     /// </summary>
     private const string WriteBlock = "index.blocks.read_only_allow_delete";
 
@@ -33,7 +32,10 @@ internal sealed class RestoredAliases(
         }
     }
 
-    /// <summary>Removes the restored indices and data streams from aliases that were already in use, then allows writes.</summary>
+    /// <summary>
+    /// Undoes a side effect of a restore: a restored index rejoins its old aliases, even if they now point to other indices. Removes the
+    /// index from those aliases, then lifts the write block that Quorum set for the restore.
+    /// </summary>
     public async Task SettleAsync(IReadOnlyList<string> names, CancellationToken cancellation)
     {
         if (!_rule.HasAny || names.Count == 0 || plan.Request.Prefix != "") return;

@@ -49,12 +49,12 @@ internal sealed class RestoredLifecycles(ElasticsearchClient client, IClock cloc
     private static string Warning(string names, string policy, LifecycleFate fate) => fate switch
     {
         LifecycleFate.RollsOver =>
-            $"the lifecycle policy {policy} will soon roll over {names}, because max_age has been reached; no document is lost",
+            $"after this restore, ILM policy \"{policy}\" will soon roll over {names}, because max_age has passed; no action is needed",
         LifecycleFate.Stalls =>
-            $"restored {names} without the lifecycle policy {policy}, which cannot roll over an index that is no longer the write index; "
+            $"detached ILM policy \"{policy}\" from {names}, because the policy cannot roll over a former write index; "
                 + "delete the index yourself when it is no longer needed",
         _ =>
-            $"restored {names} without the lifecycle policy {policy}, which would delete the index at once; "
+            $"detached ILM policy \"{policy}\" from {names}, because the policy would delete the restored data at once; "
                 + "delete the index yourself when it is no longer needed",
     };
 

@@ -9,7 +9,7 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
-    /// <summary>Elasticsearch counts an index's age from this date, or else from its rollover or its creation.</summary>
+    /// <summary>The index setting that overrides the date from which Elasticsearch counts an index's age.</summary>
     public const string Origin = "index.lifecycle.origination_date";
 
     private const string OfCluster = "data_streams.lifecycle.retention";
@@ -32,8 +32,9 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             if (due.Count == 0) continue;
 
             foreach (var index in due) await ResetAgeAsync(index, cancellation);
-            warn($"the retention of {stream} could have deleted {RestoreSelection.Listed(due.Select(index => index.Name))} at once, "
-                + $"so Quorum reset the age of the restored data, which now expires at {Durations.Day(clock.Now + retention)}");
+            warn($"the data in {RestoreSelection.Listed(due.Select(index => index.Name))} may be old enough to expire at once. "
+                + $"To keep it, Quorum made the retention of {stream} count from now. "
+                + $"The data expires at {Durations.Day(clock.Now + retention)}");
         }
     }
 
@@ -54,8 +55,8 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
     }
 
     /// <summary>
-    /// Returns true if the data stream's retention would soon delete the index. The age is counted from the index's origination or creation
-    /// date, because Elasticsearch cannot find the rollover date if the stream was restored under a new name.
+    /// Returns true if the data stream's retention might soon delete the index. Age normally counts from the rollover, but a stream that is
+    /// restored under a new name loses that date. To be safe, this method always counts from the origination or creation date.
     /// </summary>
     private bool IsDue(IndexSettings index, TimeSpan retention)
     {

@@ -52,7 +52,8 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
             var candidates = RestoreSelection.Candidates(counted, request, oldest);
             var full = SnapshotChoice.NeedsFullSnapshot(request) ? candidates.Find(each => FullSnapshots.IsFull(each, counted)) : null;
 
-            // To know whether the chosen snapshot is full, load the earlier snapshots too: they may contain an index that it lacks.
+            // A snapshot that Quorum did not take may cover only selected indices. To detect that, load the index lists of earlier
+            // snapshots for comparison.
             var witnesses = full is null || FullSnapshots.IsOwn(full) ? [] : FullSnapshots.Witnesses(full, counted, IsUnread);
             var next = witnesses.Where(IsUnread).Take(MostAtOnce).ToList();
             if (next is [] && !SnapshotChoice.IsSettled([.. candidates.TakeWhile(each => !IsUnread(each))], counted, request))

@@ -8,7 +8,7 @@ namespace Quorum.Snapshots.Choice;
 internal sealed record RestorePart(SnapshotContent Snapshot, RestoreRequest Request);
 
 /// <summary>Assigns each requested index, data stream and feature state to the snapshot that it is restored from.</summary>
-/// <param name="Parts">One or more parts. The first part contains the feature states.</param>
+/// <param name="Parts">One entry for each snapshot that the restore uses. Feature states are restored from the first.</param>
 /// <param name="Unsaved">The requested indices and data streams of which no snapshot has a complete copy.</param>
 /// <param name="Lines">The lines that explain the choice in the printed plan.</param>
 internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[] Unsaved, string[] Lines)
@@ -44,11 +44,16 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         return new(parts, unsaved, [$"  skip    {RestoreSelection.Listed(unsaved)}, because {which} has a complete copy"]);
     }
 
-    /// <summary>Returns true for a full restore or a wildcard pattern. Both are resolved against the newest full snapshot.</summary>
+    /// <summary>
+    /// Returns true if the user requested all indices or a wildcard such as <c>logs-*</c>. To find the matching names, Quorum needs a
+    /// snapshot that covers every index of the cluster.
+    /// </summary>
     public static bool NeedsFullSnapshot(RestoreRequest request) =>
         RestoreSelection.Patterns(request).Any(pattern => pattern.Contains('*'));
 
-    /// <summary>Returns true if the best candidates contain everything requested, so that no more snapshots need to be loaded.</summary>
+    /// <summary>
+    /// Returns true if the snapshots loaded so far together contain everything to restore, so that no more need to be loaded.
+    /// </summary>
     public static bool IsSettled(List<SnapshotContent> best, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
         if (NeedsFullSnapshot(request) && !best.Exists(snapshot => FullSnapshots.IsFull(snapshot, all))) return false;
@@ -138,10 +143,11 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         SnapshotContent chosen, IReadOnlyList<SnapshotContent> all, RestoreRequest request)
     {
         if (!FullSnapshots.IsFull(chosen, all))
-            yield return $"  note    snapshot {chosen.Snapshot} may hold only a part of the cluster: "
+            yield return $"  note    snapshot {chosen.Snapshot} may lack some of the cluster's indices: "
                 + "check that this plan lists every index you need";
         else if (!FullSnapshots.IsOwn(chosen))
-            yield return $"  note    Quorum did not take snapshot {chosen.Snapshot}: check that this plan lists every index you need";
+            yield return $"  note    Quorum did not take snapshot {chosen.Snapshot}, and cannot be sure that it has all indices: "
+                + "check that this plan lists every index you need";
 
         if (request.Snapshot is not null) yield break;
 
@@ -152,7 +158,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (names.Count == 0) yield break;
 
         var listed = RestoreSelection.Listed(names.Order(StringComparer.Ordinal));
-        yield return $"  note    newer snapshots cover only a part of the cluster, but have more recent data for {listed}";
+        yield return $"  note    more recent data for {listed} is in later snapshots, which were not chosen because they are incomplete";
         yield return "          to get that data, use --restore-indices, which takes each index from the newest snapshot that holds it";
     }
 

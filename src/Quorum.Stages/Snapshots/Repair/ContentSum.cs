@@ -34,7 +34,8 @@ internal sealed class ContentSum(bool allowsRounding = false)
         _hashes = unchecked(_hashes + BinaryPrimitives.ReadUInt128LittleEndian(hash));
         Count++;
 
-        // Each weight depends on the document and the number's position, so swapping two numbers changes the sum.
+        // Add the document's vector elements to the checksum. Multiply each by a factor that depends on its position, so that [1, 2] and
+        // [2, 1] give different sums.
         foreach (var (place, number) in numbers.Index())
         {
             var weighted = number * (1 + hash[place % hash.Length]);
@@ -56,7 +57,8 @@ internal sealed class ContentSum(bool allowsRounding = false)
         && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
 
     /// <summary>
-    /// Splits a JSON value for the checksum. Numbers inside arrays go to <c>numbers</c>, and everything else goes to <c>text</c>.
+    /// Separates the numbers in a document's arrays from the rest of its JSON. Those numbers may be vectors, which Elasticsearch can round,
+    /// so they are compared approximately. The rest is compared exactly.
     /// </summary>
     private static void Split(JsonElement value, StringBuilder text, List<double> numbers)
     {

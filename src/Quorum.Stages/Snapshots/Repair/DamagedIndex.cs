@@ -7,12 +7,12 @@ namespace Quorum.Snapshots.Repair;
 internal sealed record DamagedIndex(string Name, int Shards, int[] Missing, SnapshotContent Snapshot)
 {
     /// <summary>
-    /// The shards that an earlier Quorum release allocated as empty primaries, without finishing the copy of their documents from the
-    /// snapshot.
+    /// The shards that an interrupted repair by an older Quorum release left incomplete. Those releases recreated a lost shard empty, and
+    /// then copied its documents back into it.
     /// </summary>
     public int[] Emptied { get; init; } = [];
 
-    /// <summary>The nodes with an outdated copy of a missing shard. The user has chosen to use the snapshot instead.</summary>
+    /// <summary>The nodes that hold a stale copy of a lost shard. The plan lists them, because the repair deletes these copies.</summary>
     public string[] OutdatedOn { get; init; } = [];
 
     /// <summary>

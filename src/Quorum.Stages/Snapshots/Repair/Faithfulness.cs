@@ -15,11 +15,11 @@ internal static class Faithfulness
 
         if ($"{source?["enabled"]}" == "false") return "its _source is disabled";
         if (IsSet(source?["excludes"]) || IsSet(source?["includes"]))
-            return "its mapping leaves fields out of _source, so copying the documents would lose those fields";
-        if (!Is(sourceMode, "stored")) return "the repair copies documents, but the index does not store _source as it was written";
+            return "its mapping leaves fields out of _source, and a repair reindexes from _source, so it would lose those fields";
+        if (!Is(sourceMode, "stored")) return "a repair reindexes from _source, which this index does not store as it was written";
         if (!Is(indexMode, "standard") && !Is(indexMode, "lookup")) return $"its index.mode is {indexMode}";
         if (HasType(index.Mappings, "semantic_text"))
-            return "copying its documents would recompute the embeddings of its semantic_text fields";
+            return "a repair reindexes documents, which would recompute the embeddings of its semantic_text fields";
         return null;
     }
 

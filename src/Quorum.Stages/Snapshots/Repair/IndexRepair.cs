@@ -52,8 +52,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     }
 
     /// <summary>
-    /// Restores a snapshot of the temporary copy over the damaged index. After this step, the lost shards can no longer be recovered from
-    /// their original volumes.
+    /// Overwrites the damaged index with the complete index that the repair has built, by restoring a snapshot of it. This cannot be
+    /// undone: if a lost shard's EBS volume is reattached later, Elasticsearch deletes the shard's data on it.
     /// </summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
@@ -62,8 +62,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         var names = await Client.NamesInUseAsync(cancellation);
         var hasCopy = names.Contains(replacement.Copy);
         if (!hasCopy)
-            warn($"the repair's temporary copy {replacement.Copy} is gone, so its settings cannot be compared with the index's; "
-                + $"{name} may get old settings from snapshot {replacement.Snapshot}");
+            warn($"check the settings of {name} after the repair: it may get old settings from snapshot {replacement.Snapshot}. "
+                + $"Quorum cannot detect them, because its temporary index {replacement.Copy} is gone");
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
@@ -121,7 +121,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     /// <summary>
     /// Deletes the repair's temporary indices. Also reverts any opening, closing or write block that the repair applied to the index.
     /// </summary>
-    /// <param name="keepsRefill">True to keep the repair listed as unfinished if an earlier Quorum release began it.</param>
+    /// <param name="keepsRefill">True to keep the repair listed as unfinished if a shard still lacks some of its documents. Only an
+    /// interrupted repair by an older Quorum release leaves a shard in that state.</param>
     public async Task CleanUpAsync(bool keepsRefill, CancellationToken cancellation)
     {
         var repair = Open;
@@ -215,7 +216,8 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
 
         var ofCopy = await site.PrimariesAsync(copy, cancellation);
         if (ofCopy.Count(primary => primary.Serves) < all.Length)
-            warn($"the repaired index {name} was not verified, because the repair's temporary copy {copy} is gone or has lost shards");
+            warn($"the repaired index {name} was not verified. Quorum normally compares it with a temporary index, "
+                + $"but that index ({copy}) is gone or has lost shards");
         else if (!await new ShardContent(site).AreSameAsync(name, copy, all, cancellation))
             throw Different(copy);
 
@@ -237,7 +239,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         return new(
             $"Index {name} differs from the temporary copy {copy} from which it was restored, so the repair has failed. "
                 + "The copy is kept, and writes to the index are still refused.",
-            $"close the index to have it restored again: {close}, then {Advice.Again}");
+            $"close the index, which tells the next run to repeat the restore: {close}, then {Advice.Again}");
     }
 
     private RepairSettings SettingsOf(IndexDefinition today) => new(today, DeadFilters());

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// The state of an index's shards that have no primary. Once a shard is replaced, its original data cannot be recovered even if its volume
-/// returns. The state is therefore read for the plan and again just before the replacement.
+/// The shards of an index that have no primary, and whether they may still recover without a snapshot. A repair checks this again just
+/// before it overwrites the index, because a node with newer data may have rejoined in the meantime.
 /// </summary>
 /// <param name="Away">The slots that are not in the cluster.</param>
 internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searches, IReadOnlyList<string> Away)
@@ -51,7 +51,8 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
         if (found is null) return null;
 
         return new(
-            $"Quorum does not restore {Index}[{found.Shard}], because the shard may not be lost: {found.Why}",
+            $"Quorum does not restore {Index}[{found.Shard}], because a node may still have newer data than the snapshot. "
+                + $"The shard is unavailable for this reason: {found.Why}",
             $"check the shard's state with {Advice.Status}\nsee {Advice.Docs("red")}");
     }
 

@@ -17,7 +17,7 @@ internal sealed record SkippedIndex(string Name, Problem Problem, bool IsPermane
 internal sealed class RepairAlternatives(RepairSite site)
 {
     public const string CheckVolumesFirst =
-        "First check whether the lost data is on a detached volume, and if so, attach the volume again. "
+        "Before any repair, check whether the lost data is on a detached volume, and if so, attach the volume again. "
         + "If you attach it only after the repair, Elasticsearch deletes the volume's shard copy, even if it is newer than the snapshot.";
 
     /// <summary>
@@ -25,7 +25,8 @@ internal sealed class RepairAlternatives(RepairSite site)
     /// </summary>
     private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
 
-    /// <param name="snapshot">Null when no snapshot has the index.</param>
+    /// <summary>Returns the advice for a shard of which only a stale copy is left: promote that copy, or restore a snapshot.</summary>
+    /// <param name="snapshot">The snapshot to suggest, or null if no snapshot has the index.</param>
     public SkippedIndex Outdated(LostShards lost, SnapshotContent? snapshot)
     {
         var copies = lost.Outdated;
@@ -39,7 +40,7 @@ internal sealed class RepairAlternatives(RepairSite site)
 
         var taken = Durations.Day(snapshot.Started);
         var restore = RestoreOf(lost.Index, snapshot);
-        Remedy instead = $"or, if that copy left the cluster before the snapshot of {taken}, "
+        Remedy instead = $"or, if you know that the copy stopped receiving writes before the snapshot of {taken}, "
             + $"discard the copy and restore the snapshot: {restore}";
         return new(lost.Index, new($"{what}, but that copy may still be newer than the snapshot", nextSteps.Then(instead)));
     }
@@ -64,13 +65,17 @@ internal sealed class RepairAlternatives(RepairSite site)
 
     public static SkippedIndex SnapshotGone(OpenRepair refill)
     {
-        var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone";
+        var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone. "
+            + "A temporary index that Quorum restored earlier still has the snapshot's documents";
         var copy = Scratch.SavedCopyOf(refill.Index);
         Remedy nextStep = $"copy the missing documents from the index {copy}, and delete that index afterwards: {Advice.Docs("restore")}";
         return new(refill.Index, new(what, nextStep), IsPermanent: true) { KeepsCopy = true };
     }
 
-    /// <summary>Returns the advice for a partly lost index whose documents cannot be copied exactly.</summary>
+    /// <summary>
+    /// Returns the advice for an index that cannot be repaired because reindexing would alter its documents, for example because
+    /// <c>_source</c> omits fields. A repair has to reindex the documents of the lost shards.
+    /// </summary>
     public async Task<SkippedIndex> UnfaithfulAsync(DamagedIndex index, string why, CancellationToken cancellation)
     {
         var beside = await BesideAsync(index, cancellation);
@@ -81,7 +86,7 @@ internal sealed class RepairAlternatives(RepairSite site)
     {
         var beside = await BesideAsync(index, cancellation);
         var what = $"repairing {index} needs a Session Manager tunnel. The repair copies documents through this machine, "
-            + "and without a tunnel, SSM RunCommand would keep them in its history";
+            + "and without a tunnel, SSM RunCommand would keep them in its history, where other AWS users could read them";
         return new(index.Name, new(what, $"install session-manager-plugin, then {Advice.Again}\nor {beside}"));
     }
 
@@ -93,8 +98,8 @@ internal sealed class RepairAlternatives(RepairSite site)
     }
 
     /// <summary>
-    /// Returns the advice for a data stream that could not be rolled over before a repair. The advice is to block the write index by hand,
-    /// because the repair then skips the rollover.
+    /// Returns the advice for a failed rollover. Before Quorum repairs a data stream's write index, it rolls the stream over so that
+    /// clients can keep writing. If that fails, the user can stop the clients and block writes instead.
     /// </summary>
     public Remedy WithoutRollover(string index, string stream)
     {
@@ -115,13 +120,13 @@ internal sealed class RepairAlternatives(RepairSite site)
 
         var giveUp = GiveUp(index.Name, index.Missing);
         var holders = Words.List(index.OutdatedOn);
-        var deleted = index.OutdatedOn is [] ? "" : $", which deletes the outdated copy on {holders}";
+        var deleted = index.OutdatedOn is [] ? "" : $", which also deletes the stale shard data on {holders}";
         if (beside.IsRestored)
             return $"{copy} has the snapshot's documents already; "
                 + $"to make the original index usable again, recreate {index} with no documents{deleted}: {giveUp}";
 
-        Remedy both = $"restore the index as {copy}, and recreate {index} with no documents{deleted}";
-        return $"{both}. The lost shards' documents are then only in {copy}. For these two steps, run {restore}, then {giveUp}";
+        Remedy both = $"restore the index as {copy}. Next, make {index.Name} usable by recreating {index} with no documents{deleted}";
+        return $"{both}. The lost shards' documents are not copied back, so keep {copy}. For these two steps, run {restore}, then {giveUp}";
     }
 
     private static Advice RestoreOf(string index, SnapshotContent snapshot) =>

@@ -5,7 +5,7 @@ namespace Quorum.Snapshots.Repair;
 /// <summary>What a restore does about the indices that exist and have lost shards.</summary>
 internal sealed class RepairPlan
 {
-    /// <summary>The indices whose repair starts from the beginning. Each repair irreversibly replaces the lost shards.</summary>
+    /// <summary>The indices whose lost shards this run will restore from a snapshot.</summary>
     public List<DamagedIndex> Damaged { get; } = [];
 
     /// <summary>The repairs in which an earlier run has already replaced the index.</summary>
@@ -47,7 +47,7 @@ internal sealed class RepairPlan
         yield return $"Repair {index} from snapshot {index.Snapshot.Snapshot}, taken {taken}";
         yield return $"  keeps   {survivors}the current aliases, settings and mappings";
         yield return $"  loses   every write and delete in {index} after {taken}, permanently";
-        if (index.Emptied.Length > 0) yield return "          except what clients have written since an earlier, unfinished repair began";
+        if (index.Emptied.Length > 0) yield return "          but writes made since the previous repair attempt began are kept";
 
         foreach (var line in index.Time?.Lines() ?? []) yield return line;
         if (index.OutdatedOn.Length > 0) yield return $"  deletes the outdated copy on {Words.List(index.OutdatedOn)}";

@@ -140,12 +140,13 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
     }
 
     /// <summary>
-    /// Returns a message if the nodes lack disk space for the repair's temporary copies of the index, and otherwise null. A repair needs
-    /// two copies if some shards survived, and one if none did. The copies have no replicas.
+    /// Returns a message if the nodes lack disk space for the repair's temporary indices, and otherwise null. One temporary index holds the
+    /// snapshot's data. If some shards survived, a second one is needed to merge them with that data.
     /// </summary>
     private string? LackOfRoom(DamagedIndex index, IndexSettings settings)
     {
-        // The copies from an interrupted run are deleted first, which frees the space for the new copies.
+        // Skip the disk check if an interrupted repair left its temporary indices behind. The new repair deletes them and reuses their
+        // space.
         if (site.Seen.Names.Contains(Scratch.SavedCopyOf(index.Name))) return null;
 
         var all = settings.All.ToDictionary();

@@ -49,7 +49,7 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
     /// <summary>The rebuilt copy to restore over the damaged index. It is null until the repair has built and verified that copy.</summary>
     public Replacement? Replacement { get; init; }
 
-    /// <summary>True once the index has been replaced and compared, so that only the cleanup is left.</summary>
+    /// <summary>True once the repaired index needs no more verification, so that only the cleanup is left.</summary>
     public bool IsProved { get; init; }
 
     /// <summary>Returns true once Elasticsearch has accepted the restore onto the index.</summary>
@@ -62,7 +62,10 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
 /// <summary>The state of an index before its repair began.</summary>
 internal sealed record IndexBefore(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
 
-/// <summary>Identifies the index in a snapshot that is restored over a damaged index.</summary>
-/// <param name="Name">The index's name in <paramref name="Snapshot"/>.</param>
-/// <param name="Copy">The repair's temporary index in the cluster, which has the same content.</param>
+/// <summary>
+/// The data with which a repair overwrites a damaged index. The repair builds a complete temporary index, and then restores a snapshot with
+/// that data under the damaged index's name.
+/// </summary>
+/// <param name="Name">The name of the index to restore from <paramref name="Snapshot"/>.</param>
+/// <param name="Copy">The name of the temporary index. The result of the restore is verified against it.</param>
 internal sealed record Replacement(string Snapshot, string Name, string Copy);

@@ -4,8 +4,11 @@ using Quorum.Clients.Elasticsearch;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Chooses the settings of the temporary copies, and preserves the current settings of the repaired index.</summary>
-/// <param name="today">The damaged index.</param>
+/// <summary>
+/// Chooses the index settings for each restore during the repair of a red index. The index keeps its current settings, instead of getting
+/// the snapshot's.
+/// </summary>
+/// <param name="today">The current definition of the red index.</param>
 /// <param name="deadFilters">The index's allocation filters that match no node and would prevent any restore.</param>
 internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string> deadFilters)
 {
@@ -47,7 +50,8 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
         return new(name, copy, settings, NeverRestored);
     }
 
-    /// <param name="copy">The repair's temporary index. Its settings show which settings the restore would take from the snapshot.</param>
+    /// <summary>Builds the restore request that overwrites the damaged index but keeps its current settings.</summary>
+    /// <param name="copy">A temporary index with the same settings as the snapshot. The request overrides the settings that differ.</param>
     public IndexRestoreRequest InPlace(string name, string index, IndexDefinition copy)
     {
         // Unchanged settings are not sent, because a restore rejects some settings even if their value stays the same.
@@ -57,7 +61,8 @@ internal sealed class RepairSettings(IndexDefinition today, IReadOnlyList<string
             .Where(setting => today[setting] is null && !IsAmong(Internal, setting))
             .ToList();
 
-        // A restore cannot ignore auto_expand_replicas, so set it to false instead.
+        // Settings that the user has removed since the snapshot go into ignore_index_settings. Elasticsearch does not accept
+        // auto_expand_replicas there, so turn that setting off explicitly.
         if (removedSince.Remove(AutoExpand)) settings[AutoExpand] = "false";
         return new(name, index, settings, [.. NeverRestored, .. removedSince]);
     }

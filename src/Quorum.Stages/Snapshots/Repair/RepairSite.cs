@@ -18,8 +18,8 @@ internal sealed record RepairSite(
     public IProgress<StageProgress> Progress { get; init; } = new SynchronousProgress<StageProgress>(_ => { });
 
     /// <summary>
-    /// True if Elasticsearch is reached through SSM Run Command. Documents must not be transferred that way, because AWS would keep them in
-    /// the command history.
+    /// True if Elasticsearch is reached through SSM RunCommand. A repair then refuses to reindex data through this machine, because the
+    /// user's data would be stored in the SSM command history.
     /// </summary>
     public bool ByCommands { get; init; }
 
@@ -37,10 +37,13 @@ internal sealed record RepairSite(
         }
         catch (StageException stuck)
         {
-            // The default advice is to delete the partly restored index. Give different advice here, because a deletion would lose the
-            // index's aliases.
+            // A restored shard cannot start. After a normal restore, Quorum would advise deleting the index and retrying. A repair works on
+            // a live index, however, and deleting that index would lose its current aliases.
             throw new StageException(
-                stuck.Message, $"do not delete this index or its temporary copies; fix the cause, then {Advice.Again}", stuck);
+                stuck.Message,
+                $"do not delete this index or Quorum's {Scratch.Prefix}* indices, which may hold the only current data; "
+                    + $"fix the cause, then {Advice.Again}",
+                stuck);
         }
     }
 

@@ -28,8 +28,8 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         _hasRefills = true;
         foreach (var (index, shards) in restore.Refilling)
         {
-            // Earlier releases deleted the temporary copy before they recorded a repair as finished. If the copy is gone, the repair is
-            // done.
+            // An older Quorum release recorded this index repair, and may have finished it without clearing the record. Those releases
+            // deleted their temporary index at the end, so the repair is unfinished only if that index exists.
             var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
             if (isUnfinished && Record.Of(index) is null)
                 Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
@@ -38,7 +38,7 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         return Record;
     }
 
-    /// <summary>Copies unfinished repairs from the SSM parameter that earlier Quorum releases used to the current parameter.</summary>
+    /// <summary>Migrates the list of unfinished index repairs from the SSM parameter of older Quorum releases to the current one.</summary>
     /// <returns>True if the old parameter listed any repairs. The caller can now remove them from that parameter.</returns>
     public async Task<bool> AdoptRefillsAsync(CancellationToken cancellation)
     {

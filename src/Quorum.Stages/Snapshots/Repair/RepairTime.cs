@@ -3,18 +3,20 @@ using Quorum.Foundation;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Estimates how long a repair takes, from the size of the index in its snapshot.</summary>
+/// <summary>
+/// Estimates how long it takes to repair a red index. A repair is slower than a plain restore, because it keeps the surviving shards and
+/// reindexes the lost documents through the machine that runs Quorum.
+/// </summary>
 /// <param name="Blocked">How long the index refuses writes.</param>
 /// <param name="Restore">How long a plain restore of the entire index takes.</param>
-/// <param name="ConnectionRate">The assumed speed of the connection to this machine in bytes per second, or 0 if no documents are
-/// transferred.</param>
+/// <param name="ConnectionRate">The assumed bytes per second between that machine and the cluster, or 0 if nothing is reindexed.</param>
 internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Restore, long ConnectionRate)
 {
     private const long TunnelRate = 1 << 20, DirectRate = 10 << 20;
 
     /// <summary>
-    /// A lost shard's documents are transferred three times: read, written and read back. Each compressed transfer is about the size of the
-    /// shard.
+    /// How often each recovered document crosses the network. Quorum downloads it from an index restored from the snapshot, uploads it to
+    /// the rebuilt index, and downloads it again to verify it.
     /// </summary>
     private const int Trips = 3;
 
@@ -28,7 +30,8 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
         // The index is restored twice: first as a temporary copy, and then in place.
         if (index.IsAllLost) return new(2 * restore, restore, restore, ConnectionRate: 0);
 
-        // If some shards survived, there are two more steps: restoring those shards, and taking a snapshot of the completed copy.
+        // Writes are blocked while the repair clones the surviving shards into a temporary index, adds the lost documents, takes a snapshot
+        // of the result, and restores it. The clone, the snapshot and the restore each count as one restore's time.
         var connection = site.ByTunnel ? TunnelRate : DirectRate;
         var blocked = (3 * restore) + TimeSpan.FromSeconds(Trips * shard * index.Lost.Length / connection);
         return new(restore + blocked, blocked, restore, connection);
@@ -36,7 +39,7 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
 
     public IEnumerable<string> Lines()
     {
-        var connection = ConnectionRate == 0 ? "" : $", assuming a connection of {Words.Size(ConnectionRate)}/s to this machine";
+        var connection = ConnectionRate == 0 ? "" : $", if this machine copies the documents at {Words.Size(ConnectionRate)}/s";
         yield return $"  takes   {About(Total)}; this index refuses writes for {About(Blocked)}{connection}";
         yield return $"          for comparison, a plain restore with --restore-prefix takes {About(Restore)}, "
             + "but gives only the snapshot's documents";

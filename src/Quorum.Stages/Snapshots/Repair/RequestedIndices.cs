@@ -5,21 +5,25 @@ using Quorum.Snapshots.Restore;
 
 namespace Quorum.Snapshots.Repair;
 
-/// <summary>Splits a request into the indices that are repaired in place, and the rest, which is restored.</summary>
+/// <summary>
+/// The indices that the user passed to RestoreData, in two groups. Existing indices that have lost shards are repaired, which restores only
+/// those shards. The rest get a normal restore.
+/// </summary>
 /// <param name="Rest">The request for the remaining indices and features, or null if there are none.</param>
 internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreRequest? Rest)
 {
     /// <summary>
-    /// Returns true if the request allows repairs in place: it must list indices, use no prefix, and restore from this cluster's own
-    /// snapshots.
+    /// Returns true if RestoreData may restore the lost shards of existing indices. That requires <c>--restore-indices</c>, without
+    /// <c>--restore-prefix</c> or <c>--restore-from</c>.
     /// </summary>
     public static bool MayRepair(RestoreRequest request) => request is { Prefix: "", Indices: not [], From: null };
 
     /// <summary>The requested names that are skipped because they exist in the cluster and are intact.</summary>
     public IReadOnlyList<string> Intact { get; init; } = [];
 
-    /// <param name="open">The record of an interrupted run of the same request, or null.</param>
-    /// <param name="resumes">True if this run resumes an earlier run, which may already have done all the work.</param>
+    /// <summary>Separates the requested indices that have lost shards from those that need a normal restore.</summary>
+    /// <param name="open">The progress that an interrupted run saved, or null if it saved none.</param>
+    /// <param name="resumes">True if the same restore was started before, even if no progress is saved.</param>
     public static RequestedIndices Split(
         RestoreRequest request,
         RestoreSite site,
@@ -72,8 +76,8 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     }
 
     /// <summary>
-    /// Returns true if the index was created before the latest snapshot finished. This distinguishes the original index from a new index
-    /// that a client has created under the same name.
+    /// Returns true if the index is old enough to be in a snapshot. An index that is newer than all snapshots cannot have been restored
+    /// from one, so a client must have created it.
     /// </summary>
     private static bool IsOlderThanASnapshot(IndexSettings index, IReadOnlyList<SnapshotContent> snapshots) =>
         long.TryParse(index["index.creation_date"], out var created)

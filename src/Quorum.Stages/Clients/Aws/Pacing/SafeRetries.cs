@@ -55,9 +55,9 @@ internal sealed class SafeRetries : PipelineHandler
             is < HttpStatusCode.BadRequest or HttpStatusCode.RequestTimeout or >= HttpStatusCode.InternalServerError,
         HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => false,
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => false,
-        // The SDK failed before it sent the call, for example because it has no credentials.
+        // AWS never received the call, because the SDK failed first, for example for lack of credentials.
         AmazonClientException => false,
-        // The lock had expired, so the request body was never sent.
+        // Quorum stopped the call before AWS received it, because this run's lock on the cluster may have expired.
         Rollout.TransientPortException => false,
         _ => true,
     };

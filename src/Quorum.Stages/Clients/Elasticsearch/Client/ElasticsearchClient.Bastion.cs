@@ -7,7 +7,7 @@ namespace Quorum.Elasticsearch;
 // Manager command history.
 public sealed partial class ElasticsearchClient
 {
-    /// <summary>True if requests are sent through RunCommand. False until a node has responded.</summary>
+    /// <summary>True once a response has arrived through SSM RunCommand, rather than through a tunnel or a direct connection.</summary>
     internal bool UsesRunCommand => _transport.Way.IsUsed;
 
     /// <summary>

@@ -28,8 +28,8 @@ public sealed record ClusterLayout(
     internal HashSet<(string Index, int Shard)> AwaitingData { get; init; } = [];
 
     /// <summary>
-    /// The number of unassigned shards whose data the master has not finished searching for. The cluster's health does not count a search
-    /// that is still queued, or whose result the master has not yet applied.
+    /// The number of unassigned primaries for which the master has yet to check the nodes' disks for a copy. Unlike
+    /// <c>number_of_in_flight_fetch</c> in the cluster health, this includes checks that have not started.
     /// </summary>
     internal int PendingSearches { get; init; }
 }

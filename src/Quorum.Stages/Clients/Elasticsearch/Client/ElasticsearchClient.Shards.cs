@@ -145,7 +145,8 @@ public sealed partial class ElasticsearchClient
         var type = $"{refused["error"]?["type"]}";
         throw new ElasticsearchException(
             call.Name, Nodes[0], status, type,
-            "Quorum could not copy a document into this index. Elasticsearch's reason is hidden, because it may quote the document");
+            "Quorum was reindexing the documents of a lost shard, and one of them was rejected. "
+                + "Elasticsearch's reason is hidden, because it may quote the document");
     }
 
     private static byte[] BulkCopyBody(IEnumerable<FoundDocument> documents)
