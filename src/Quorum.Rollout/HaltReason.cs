@@ -83,7 +83,7 @@ public static class HaltReason
         OldAmongNewName,
         $"{view.NameOf(slot)} would join with Elasticsearch {view.Ecs.Slots[slot].Version}, "
             + "but every node of the cluster runs a newer version and refuses older nodes: the rollback cannot finish",
-        $"to resume the upgrade, starting with {view.NameOf(slot)}, run {Advice.Deploy}");
+        $"upgrade {view.NameOf(slot)} too, so that it can rejoin: run {Advice.Deploy}");
 
     /// <param name="slot">The first slot that is not in the cluster; -1 when all are.</param>
     public static Finding NotFormed(RollView view, int slot)
@@ -122,7 +122,7 @@ public static class HaltReason
         $"{SlotFailure.ForMissingParameter(view, slot) ?? OfTheMachine(view, slot)}\nsee {Advice.Docs("slot-will-not-start")}");
 
     private static string OfTheMachine(RollView view, int slot) =>
-        $"check the slot's instance and volume, because the cause is not the new revision; {LogsOf(view, slot)}"
+        $"look for a cause outside your change, because the slot also fails without the change; {LogsOf(view, slot)}"
         + $"\n{BeyondTheRevision(view, slot)}";
 
     private static string BeyondTheRevision(RollView view, int slot) => SlotFailure.IsOutOfMemory(view.Ecs.Slots[slot])
@@ -159,7 +159,8 @@ public static class HaltReason
         return new(
             "instance-late",
             $"{view.NameOf(slot)} is still waiting for a new instance{place}: {SlotFailure.InstanceNow(view, slot)} "
-                + $"(expected within {Words.Span(view.Policy.InstanceBudget)}, from {view.Goal.Slots[slot].Launch?.InWords})",
+                + $"(Auto Scaling is given {Words.Span(view.Policy.InstanceBudget)} to launch one "
+                + $"from {view.Goal.Slots[slot].Launch?.InWords})",
             $"check the activity history of the slot's Auto Scaling group and the instance's console output; "
                 + $"run again after an instance has registered with ECS (ECS then starts {view.NameOf(slot)} automatically). {FormerAmi}");
     }
@@ -199,7 +200,7 @@ public static class HaltReason
 
     public static Finding NoEffect(string action, TimeSpan tried) => new(
         "no-effect",
-        $"this step had no effect after {Words.Span(tried)} of retries: {action}",
+        $"Quorum's step '{action}' had no effect after {Words.Span(tried)} of retries",
         "check the ECS service's events and Elasticsearch's log, then run again to resume");
 
     /// <summary><c>family:revision</c> of a task definition ARN.</summary>

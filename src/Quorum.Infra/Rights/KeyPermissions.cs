@@ -13,7 +13,10 @@ internal static class KeyPermissions
 
     public static string OfOwnKey(InfraConfig config) => Document([Administration(config.AccountId), Logs(config), .. AutoScaling(config)]);
 
-    /// <summary>Returns a complete policy for an existing key that this stack does not manage. The key may be in another account.</summary>
+    /// <summary>
+    /// Returns the KMS key policy that Quorum suggests when a customer's own key lacks permissions. Quorum only prints the policy, for the
+    /// key's owner to apply.
+    /// </summary>
     public static string OfGivenKey(InfraConfig config, string key) =>
         Document([Administration(key.Split(':')[4]), Roles(config), Logs(config), .. AutoScaling(config)]);
 

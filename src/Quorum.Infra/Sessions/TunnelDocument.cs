@@ -29,7 +29,8 @@ internal static class TunnelDocument
 
     public static bool IsBalancer(string host) => host.StartsWith(Discovery.ClientName(""), StringComparison.Ordinal);
 
-    // Only an administrator may update this SSM document. It matches hosts with a pattern, so adding a slot needs no update.
+    // The tunnel's allowed hosts are a pattern, not a list of slots. With a list, adding a slot would need an administrator, because nobody
+    // else may update this SSM document.
     public static string Content(InfraConfig config) => Content(
         $"the Elasticsearch cluster {config.ClusterName}",
         Firewall.HttpPort,

@@ -16,7 +16,8 @@ internal static class BlockingMoves
     private static readonly TimeSpan LongMove = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// How long the roll waits for missing shard copies to begin recovering before it cancels the relocations that block them.
+    /// The time that unassigned shard copies get to start recovering. After that, the roll assumes that they are queued behind shard
+    /// relocations, and may cancel those relocations.
     /// </summary>
     private static readonly TimeSpan Start = TimeSpan.FromSeconds(30);
 
@@ -33,8 +34,8 @@ internal static class BlockingMoves
         bytesLeft.GetValueOrDefault($"[{move.Index}][{move.Shard}]") > view.Cluster.Nodes[move.Slot]?.CopyRate * LongMove.TotalSeconds);
 
     /// <summary>
-    /// Returns the replicas that are relocating away from slots that are about to stop. After the stop, such a replica is unavailable until
-    /// its relocation finishes. Relocations that an allocation rule requires, such as a move off the hot tier, are not returned.
+    /// Returns the replicas that Elasticsearch is rebalancing away from slots that are about to stop. The roll may cancel these relocations
+    /// after the restart, so that it need not wait for a full copy on another node.
     /// </summary>
     public static IEnumerable<Arrival> OutlastingAStopOf(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
@@ -44,8 +45,8 @@ internal static class BlockingMoves
         select new Arrival(shard.Index, shard.Number, copy.Target!.Value);
 
     /// <summary>
-    /// Returns all relocations, large or small, that block the recovery of a missing shard copy. Unless a node is stopping, the roll
-    /// cancels relocations only once per step. If the copy is still missing after that, the cause may be something else.
+    /// Returns the relocations that keep an unassigned shard copy waiting. A node runs only a few recoveries at once, and each relocation
+    /// counts towards that limit.
     /// </summary>
     public static IEnumerable<Arrival> Of(RollView view)
     {
@@ -58,8 +59,8 @@ internal static class BlockingMoves
     }
 
     /// <summary>
-    /// Returns the relocations that keep a stopping node from replicating a shard of which it has the only copy. If the node exits first,
-    /// the index turns red. This can happen to an index that was created just before the stop.
+    /// Returns the relocations that use up a stopping node's recovery limit while the node has the only copy of a shard. That shard needs a
+    /// replica before the node exits, or its index turns red.
     /// </summary>
     private static IEnumerable<Arrival> BeforeAnExit(RollView view)
     {
@@ -68,8 +69,8 @@ internal static class BlockingMoves
     }
 
     /// <summary>
-    /// Returns the relocations that may block a new replica. Elasticsearch does not report which node the replica is waiting for, so every
-    /// node at its incoming recovery limit is considered.
+    /// Returns the relocations that may keep a replica unassigned, and so delay the next restart. These are relocations on nodes that have
+    /// reached their limit of concurrent recoveries.
     /// </summary>
     private static IEnumerable<Arrival> BeforeAStop(RollView view)
     {

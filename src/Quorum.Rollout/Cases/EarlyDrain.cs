@@ -15,7 +15,8 @@ internal static class EarlyDrain
     private static readonly TimeSpan Longest = TimeSpan.FromMinutes(3);
 
     /// <summary>
-    /// The safety rules that fail temporarily while shards recover. The roll ignores them when it predicts which slots restart next.
+    /// The safety rules to ignore when choosing slots to take out of the load balancer early. These rules fail while the previous slots are
+    /// still recovering. The restart itself must still pass them.
     /// </summary>
     private static readonly string[] AboutRecovery = [AllRules.Green.Name, "copy-outside-set", "wait-for-active-shards"];
 
@@ -42,8 +43,8 @@ internal static class EarlyDrain
     }
 
     /// <summary>
-    /// Delays a restart until all other slots are back in the load balancer. For example, the roll took es-b1 out in advance, but then
-    /// chose to restart es-c1. It must put es-b1 back first.
+    /// Delays a restart until all other slots are in the load balancer. To save time, the roll takes out the slots that it expects to
+    /// restart next. If it guessed wrong, it must put those slots back first.
     /// </summary>
     public static Decision? Delays(RollView view, SlotSet next)
     {

@@ -44,7 +44,8 @@ internal static class FailedSlots
         "roles-cannot-go-back",
         $"{view.NameOf(slot)} did not start{SlotFailure.Why(view, slot)}. A roll that changes node roles is not rolled back automatically",
         $"correct the cause and run again; to read the slot's log, run {Advice.Logs.With("--logs-of", view.NameOf(slot))}"
-            + $"\nif the log reports shard data on a node without a data role, deploy the previous roles, then deploy the new roles again"
+            + $"\nif the log reports shard data on a node without a data role, "
+            + $"deploy the previous roles so that the node can delete those files, then deploy the new roles again"
             + $"\nsee {Advice.Docs("slot-will-not-start")}");
 
     /// <summary>Elasticsearch lets no node join whose version is below the lowest in the cluster.</summary>

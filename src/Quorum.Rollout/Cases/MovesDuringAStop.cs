@@ -14,7 +14,10 @@ internal static class MovesDuringAStop
     /// <summary>The minimum pause between cancellations, because Elasticsearch may restart a cancelled relocation immediately.</summary>
     private static readonly TimeSpan BetweenCancels = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns whether to poll Elasticsearch while nodes stop. A quick stop in an idle cluster needs no polling.</summary>
+    /// <summary>
+    /// Returns whether to watch for shards that relocate to a stopping node. The roll watches if shards are moving or lack replicas, or
+    /// once the stop has taken longer than usual.
+    /// </summary>
     public static bool AreWatched(RollView view)
     {
         var isSlow = view.Now - view.Memory.LastActionAt > UsualStop;
@@ -25,8 +28,8 @@ internal static class MovesDuringAStop
     }
 
     /// <summary>
-    /// Returns the relocations that would move a shard's last started copy to a stopping node. A cancellation is harmless if the relocation
-    /// has already finished: the copy is then a started primary, which Elasticsearch refuses to cancel.
+    /// Returns the relocations that would move a shard's last started copy to a stopping node. The caller cancels them, so that the shard
+    /// stays available when the node exits.
     /// </summary>
     public static IEnumerable<Arrival> OfLastCopies(RollView view)
     {

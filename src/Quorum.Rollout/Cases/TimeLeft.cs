@@ -33,7 +33,7 @@ internal static class TimeLeft
 
     /// <param name="work">The text that follows "too little time is left" in the message.</param>
     public static Finding? For(RollView view, TimeSpan needed, string work) => view.Now + needed > view.Policy.StopsAt
-        ? new(Name, $"too little time is left {work}", "run again to resume the roll")
+        ? new(Name, $"too little time is left {work}", "run again to resume the roll, in a new CI job or with fresh credentials")
         {
             HasProgressed = view.Memory.ProgressAt > view.Memory.StartedAt,
         }

@@ -34,6 +34,7 @@ internal sealed class LockTerm(DateTimeOffset renewedAt, LockPolicy policy, IClo
         if (age <= policy.Expiry * UsedShare) return;
 
         throw new TransientPortException(
-            $"Quorum did not send a request, because this run may have lost the cluster's lock (last renewed {age.TotalSeconds:0} s ago)");
+            $"Quorum held back its next request, because this run may have lost the cluster's lock "
+                + $"(last renewed {age.TotalSeconds:0} s ago; the lock expires after {policy.Expiry.TotalSeconds:0} s)");
     }
 }

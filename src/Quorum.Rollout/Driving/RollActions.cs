@@ -206,7 +206,8 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         {
             var target = Goal.Slots[slot].Target
                 ?? throw new InvalidOperationException(
-                    $"Quorum cannot create the ECS service of {Goal.Slots[slot].Name}, because the slot has no task definition to deploy");
+                    $"Quorum cannot create the ECS service of {Goal.Slots[slot].Name}, "
+                        + $"because the roll was started without a task definition for that slot");
             NoteWrite(slot, await world.Ecs.CreateAsync(slot, target, CancellationToken.None));
         }
         Created |= slots;

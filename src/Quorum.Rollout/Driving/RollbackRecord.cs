@@ -4,8 +4,8 @@ namespace Quorum.Rollout.Driving;
 internal static class RollbackRecord
 {
     /// <summary>
-    /// Returns the state to save when a rollback begins. A roll from task definition B to A normally saves B as the one to roll back to. A
-    /// rollback saves A instead, so that running it twice does not deploy B again.
+    /// Returns the state to save when a rollback begins. After a rollback from revision 8 to revision 7, the revision to roll back to is
+    /// still 7. A second rollback therefore cannot bring revision 8 back.
     /// </summary>
     public static RollRecord Of(RollRecord record, Goal goal) => record with
     {

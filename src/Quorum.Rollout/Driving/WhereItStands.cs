@@ -15,7 +15,7 @@ public static class WhereItStands
         Add("being stopped", view.Stopping);
         Add("being started", view.Starting);
         Add("not restarted yet", view.Outdated);
-        Add("marked for restart in Elasticsearch", view.OurRecords);
+        Add("still registered with Elasticsearch's node shutdown API (the next run clears that)", view.OurRecords);
         var direction = observation.Record.Direction == RollDirection.Back ? "cancelled during a rollback" : "cancelled between two steps";
         return parts.Count == 0 ? $"{direction}: every slot is up" : $"{direction}: {string.Join("; ", parts)}";
 

@@ -38,7 +38,7 @@ internal sealed record ClusterResponses(
             var counts = Counts.Distinct().ToList();
             if (counts.Count > 1) return $"the cluster's responses disagree on the number of nodes: {string.Join(" and ", counts)}";
 
-            return IsTableConfirmed ? null : "the list of shards may be outdated: it comes from a node that did not reach the master";
+            return IsTableConfirmed ? null : "the responding node did not reach the master, so its list of shards may be outdated";
         }
     }
 }

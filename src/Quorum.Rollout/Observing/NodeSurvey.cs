@@ -20,7 +20,8 @@ internal sealed record NodeResponse(int Node, string? ClusterUuid = null, bool H
 internal sealed record NodeSurvey(int Nodes, IReadOnlyList<NodeResponse> Answers)
 {
     /// <summary>
-    /// A node that reports an elected master and belongs to the largest cluster that any node reports. Null if that cluster has no master.
+    /// The node to query for the cluster's state, or null if the cluster has no elected master. If the nodes have split into separate
+    /// clusters, only the largest cluster counts.
     /// </summary>
     public NodeResponse? Member
     {

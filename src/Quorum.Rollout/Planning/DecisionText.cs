@@ -13,24 +13,25 @@ internal static class DecisionText
         {
             DecisionKind.Create => $"create the services of {slots}",
             DecisionKind.OpenSet => $"next to restart: {slots} ({ReasonForSet(decision.Slots, observation, goal)})",
-            DecisionKind.Prepare => $"keep the shard copies on {slots} from being rebuilt elsewhere ({Suppression(observation, policy)})",
+            DecisionKind.Prepare =>
+                $"keep the shard copies on {slots} from being rebuilt elsewhere during the restart ({Suppression(observation, policy)})",
             DecisionKind.Stop when Rules.WorkRules.CutsASnapshot(observation.Cluster, decision.Slots) =>
                 $"stop {slots}, although a running snapshot will then lack shards",
             DecisionKind.Stop => $"stop {slots}",
             DecisionKind.Replace => $"replace {Replaced(decision.Slots, observation, goal)}",
             DecisionKind.Start => $"start {slots}{(why.Length > 0 ? $" as soon as its instance is ready. For now, {why}" : "")}",
             DecisionKind.Unsuppress =>
-                $"let shards move again{(slots.Length == 0 ? "" : $": delete the restart records of {slots} from the node shutdown API")}",
+                $"let shards move again{(slots.Length == 0 ? "" : $": Quorum tells Elasticsearch that the restart of {slots} is over")}",
             DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
             DecisionKind.CancelMoves when observation.Memory.BytesLeft is null =>
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
-            DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, so that missing copies recover first",
+            DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, because unassigned copies are queued behind them",
             DecisionKind.DrainEarly =>
                 $"take the next slots ({slots}) out of the load balancer while the previously restarted slots recover",
             DecisionKind.PutBack => $"put {slots} back into the load balancer, because the planned restart is postponed",
             DecisionKind.ReleaseSet => $"cancel the restart of {slots} for now: {why}",
             DecisionKind.CloseSet => $"{slots} rejoined and recovered",
-            DecisionKind.MarkBootstrapped => "record that the cluster has formed, so that an empty node never forms a second cluster",
+            DecisionKind.MarkBootstrapped => "record in SSM that the cluster has formed, so that new nodes only ever join it",
             DecisionKind.TurnBack => $"{why}. Quorum rolls back "
                 + $"{goal.Names(observation.Record.TouchedSlots)} to the previous revision, in reverse order. "
                 + "A rollback is safe, because the Elasticsearch version is unchanged",
@@ -52,7 +53,7 @@ internal static class DecisionText
         WaitFor.Soak => $"waiting until canary {slots} has run for {Words.Span(policy.CanarySoak)}",
         WaitFor.Balancer => $"waiting until the load balancer stops sending new connections to {slots}",
         WaitFor.BackInBalancer => "waiting until the load balancer uses every slot again",
-        WaitFor.WholeZone => $"waiting briefly, so that more slots can restart together with {slots}. For now, {why}",
+        WaitFor.WholeZone => $"waiting briefly to restart more slots together with {slots}. They are not ready yet: {why}",
         WaitFor.Recovery => $"waiting for recovery: {why}",
         WaitFor.Rule => $"waiting because of rule {decision.Why?.Name}: {why}",
         WaitFor.Reading when why.Length == 0 => "reading the current state again",

@@ -61,7 +61,7 @@ public sealed class Planner
     {
         var (goal, policy, record) = (_view.Goal, _view.Policy, _view.Record);
         var repair = _view.Outdated & _view.OutOfCluster;
-        Add("repair", repair, "the slot is already out of the cluster, so a restart adds no risk");
+        Add("repair", repair, "the slot's node has dropped out of the cluster, so the roll restarts it first, which adds no risk");
         // What is brought back first takes the canary's place.
         if (!repair.IsEmpty || areSomeStartedFirst) record = record with { SetsDone = Math.Max(1, record.SetsDone) };
         // For the plan only: a blocked step is shown with its reason, and the plan goes on behind it.

@@ -56,8 +56,8 @@ internal static class Departures
     }
 
     /// <summary>
-    /// Decides to delete the ECS services of the slots that are being removed, once all have stopped. Checks the safety rules again first,
-    /// because somebody may have stopped a slot by hand before it was drained.
+    /// Returns the final step of removing slots: deleting their ECS services. The safety rules are checked again first, because a slot that
+    /// was stopped by hand may still hold a shard's only copy.
     /// </summary>
     public static ReshapeDecision AllHaveLeft(ReshapeView view)
     {

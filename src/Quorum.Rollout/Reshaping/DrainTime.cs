@@ -6,7 +6,8 @@ internal static class DrainTime
     /// <summary>No estimate is shown for a drain that is shorter than this.</summary>
     private const double LeastSeconds = 120;
 
-    /// <returns>Null when the drain is short, or a node's recovery rate is unknown.</returns>
+    /// <summary>Estimates how many seconds it takes to move all shards off the slots.</summary>
+    /// <returns>Null if a recovery rate is unknown, or if the estimate is under two minutes and not worth showing.</returns>
     public static double? SecondsOf(ReshapeView view, SlotSet slots)
     {
         var nodes = view.Cluster.Nodes;

@@ -10,11 +10,10 @@ namespace Quorum.Rollout.Reshaping;
 internal static class InnerRoll
 {
     /// <summary>
-    /// Returns the slots to roll and the task definition that each must run. Slots change roles one at a time, so those that still await
-    /// their turn keep their current task definition. Stopped slots that are being removed are omitted, so that the roll does not wait for
-    /// them.
+    /// Returns the task definition that each slot must run after the next roll. Slots change their node roles one at a time, so a slot that
+    /// awaits its turn keeps its current task definition.
     /// </summary>
-    /// <param name="last">The last roll's saved progress. It is needed only if a slot whose roles are changing is down.</param>
+    /// <param name="last">The previous roll's saved progress. It shows whether a slot went down while changing its roles.</param>
     public static Goal GoalOf(ReshapeView view, ReshapeDecision decision, RollRecord? last)
     {
         if (!view.Reshapes) return view.Shape.Declared;
@@ -30,8 +29,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Blocks stopping a slot that has received shards again or is back in the voting configuration. That can happen if somebody removes
-    /// Quorum's allocation filter or voting exclusion while the roll is waiting.
+    /// Checks that a slot is still ready to lose its data or master role, just before it stops. Quorum has already drained the slot or
+    /// excluded it from voting, but somebody may have undone that.
     /// </summary>
     public static Finding? AgainstStop(ReshapeView view, Goal goal, Observation now, SlotSet set)
     {
@@ -53,8 +52,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// Checks that the previous roll stopped its nodes gracefully, before another roll begins. A roll checks each stop only just before the
-    /// next stop, so it never checks its own last stop.
+    /// Returns a reason to halt if a node did not shut down cleanly during the given roll. A change of node roles runs several rolls in a
+    /// row, and calls this method between them.
     /// </summary>
     public static Finding? BadStopIn(RollResult roll) =>
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
@@ -62,10 +61,10 @@ internal static class InnerRoll
     public static RollWorld WithoutMarks(RollWorld world, Shape shape) =>
         world with { Elasticsearch = new Unmarked(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
-    /// <summary>Returns the slots that get their new roles immediately. Normally, slots change roles one at a time.</summary>
-    /// <remarks>If the cluster has never formed, no slot needs to wait. In a running cluster, only a slot that fails to start changes
-    /// immediately. Even that slot must wait if the cluster needs its vote, or if it may hold shards that its new roles do not
-    /// allow.</remarks>
+    /// <summary>
+    /// Returns the slots that get their new node roles at once, instead of one at a time. In a cluster that never formed, all do.
+    /// Otherwise, only slots that fail to start anyway do, provided that the change endangers neither data nor the master quorum.
+    /// </summary>
     private static SlotSet ChangingImmediately(ReshapeView view, RollRecord? last)
     {
         if (!view.Slots.ClusterRead) return view.Slots.Bootstrapped is null ? view.Changing : SlotSet.Empty;
@@ -109,8 +108,8 @@ internal static class InnerRoll
     }
 
     /// <summary>
-    /// An Elasticsearch client that omits from its results the allocation filters, shutdown records and voting exclusions that Quorum set
-    /// to remove or change slots. A roll would otherwise halt because of these settings.
+    /// An Elasticsearch client for the rolls that run during a change of slots or node roles. It hides Quorum's own allocation filters,
+    /// shutdown records and voting exclusions. A roll would mistake them for somebody else's maintenance, and halt.
     /// </summary>
     private sealed class Unmarked(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
     {

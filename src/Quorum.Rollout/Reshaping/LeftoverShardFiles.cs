@@ -9,8 +9,11 @@ internal sealed class LeftoverShardFiles(SlotSet withoutData)
 {
     private readonly Dictionary<int, HashSet<(string Index, int Number)>> _followed = [];
 
-    /// <returns>For each slot, a shard whose files may remain there because some copy of the shard is still relocating. Slots without such
-    /// a shard are omitted.</returns>
+    /// <summary>
+    /// Finds the drained slots that may still have shard files on disk. Elasticsearch deletes the files of a shard that has moved away only
+    /// when none of the shard's copies is relocating.
+    /// </summary>
+    /// <returns>Each such slot, with one relocating shard as an example.</returns>
     public Dictionary<int, ShardView> Note(ClusterSnapshot cluster)
     {
         var found = new Dictionary<int, ShardView>();

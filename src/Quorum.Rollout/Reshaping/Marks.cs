@@ -73,8 +73,8 @@ internal sealed class Marks
     public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
 
     /// <summary>
-    /// Returns the cluster state without the shutdown records, filter entries and voting exclusions that Quorum set, and without any filter
-    /// entry for a slot that is being removed. A roll would otherwise mistake them for leftover settings and halt.
+    /// Returns the cluster state without the allocation filters, shutdown records and voting exclusions that belong to a change of slots. A
+    /// roll would mistake them for somebody else's maintenance, and halt.
     /// </summary>
     public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
     {

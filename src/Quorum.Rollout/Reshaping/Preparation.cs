@@ -59,8 +59,8 @@ internal static class Preparation
     {
         if (!view.Slots.ClusterRead) return view.Present.Serving(SlotRoles.Master);
 
-        // A role change requires a green cluster. If the cluster is yellow, start even the stopped slots that are due for removal, because
-        // no other node may be able to hold the missing replica.
+        // Stopped slots that await removal may be needed for the unassigned shards. Start them if the cluster is red. Also start them if it
+        // is yellow and other slots must change roles, because a role change waits for green.
         var health = view.Cluster.Health;
         var lacksCopies = health == HealthStatus.Red || (health == HealthStatus.Yellow && !view.Changing.IsEmpty);
         return lacksCopies ? view.Shape.Leaving & view.Present.Serving(SlotRoles.AnyData) : SlotSet.Empty;
@@ -69,6 +69,9 @@ internal static class Preparation
     private static bool StaysDown(ReshapeView view, int slot) =>
         view.Slots.Stopped.Contains(slot) || view.Slots.Ecs.Slots[slot].Rollout == RolloutState.Failed;
 
-    /// <summary>Returns true when the cluster never formed, or when the user has confirmed that it is down.</summary>
+    /// <summary>
+    /// Returns true if the roll may proceed without a response from Elasticsearch: either the cluster never formed, or the user passed
+    /// <c>--ecs-alone</c>.
+    /// </summary>
     private static bool IsRolledBlindly(ReshapeView view) => view.Slots.Bootstrapped is null || view.Policy.EcsAlone;
 }

@@ -32,7 +32,8 @@ internal static class Refusals
     /// </summary>
     private static IEnumerable<Finding> VersionChangesToo(ReshapeView view)
     {
-        // Allow an upgrade to remove slots that are already down. Otherwise a permanently lost slot would block the upgrade.
+        // One deployment normally cannot both upgrade Elasticsearch and remove slots. Slots that are already down are exempt, because a
+        // permanently lost slot would otherwise block the upgrade.
         if (view.Changing.IsEmpty && !view.ToStop.Overlaps(view.Cluster.Joined)) yield break;
 
         var wanted = view.Shape.Declared.Slots[0].Version;

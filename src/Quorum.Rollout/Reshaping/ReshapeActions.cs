@@ -72,7 +72,8 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 
         if (decision.Kind == ReshapeKind.Revive)
         {
-            // Stop waiting for ECS to show this run's earlier service updates. Starting the stopped slots has overwritten them.
+            // Forget this run's stop requests, because stopped slots have just been started again. The run would otherwise keep waiting for
+            // ECS to show those slots as stopped.
             _memory = _memory with { Writes = [] };
         }
         else

@@ -26,8 +26,8 @@ public enum ReshapeKind
     Remove,
 
     /// <summary>
-    /// Stop draining slots, by deleting Quorum's shutdown records and allocation filters. Only the slots listed in
-    /// <c>ReshapeDecision.Slots</c> keep draining.
+    /// Let shards return to slots that Quorum was draining. For this step, <c>ReshapeDecision.Slots</c> lists the exceptions: the slots
+    /// that keep draining.
     /// </summary>
     EndDrain,
 
@@ -37,7 +37,10 @@ public enum ReshapeKind
 
     Halt,
 
-    /// <summary>Take drained slots out of the load balancer by creating shutdown records of type <c>remove</c> for them.</summary>
+    /// <summary>
+    /// Register a node shutdown of type <c>remove</c> for drained slots. Elasticsearch then closes their readiness ports, so they fail the
+    /// load balancer's health check and get no new connections.
+    /// </summary>
     MarkForRemoval,
 }
 
@@ -55,7 +58,7 @@ public sealed record ReshapeDecision(ReshapeKind Kind, SlotSet Slots = default)
         return Kind switch
         {
             ReshapeKind.Roll => Slots.IsEmpty ? "deploy to the slots whose node roles do not change" : $"start {names}",
-            ReshapeKind.Revive => $"start {names} (currently down), whose master vote or shard copies the cluster may need",
+            ReshapeKind.Revive => $"start {names} again, to help the cluster elect a master or recover missing shards",
             ReshapeKind.Drain => $"drain {names}",
             ReshapeKind.MarkForRemoval => $"mark {names} for removal",
             ReshapeKind.LeaveVoting => $"take {names} out of the voting configuration",

@@ -141,12 +141,13 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
         _rolls.Add(roll);
         _actions.Did(view, decision);
 
-        // If Elasticsearch was unreachable before the roll, do not finish yet. Quorum must still check for allocation filters and voting
-        // exclusions that an earlier run left behind.
+        // An ordinary deployment is done after one roll. But if Elasticsearch was unreachable before the roll, Quorum could not check for
+        // an earlier run's allocation filters and voting exclusions, and must do so now.
         var isAllDone = !_reshapes && (view.Slots.ClusterRead || view.Slots.Bootstrapped is null);
         if (isAllDone) return End(roll.End);
 
-        // Do not halt just because a stopped slot failed to start. The next step reports any missing master or shard copy.
+        // Continue even if a stopped slot could not be started again, because the cluster may not need that slot. Later safety checks halt
+        // the run if the cluster does lack a master or a shard.
         var continues = roll.End == RollEnd.Completed || decision.Kind == ReshapeKind.Revive;
         return continues ? null : End(roll.End);
     }

@@ -17,9 +17,10 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 {
     public bool IsEmpty => Steps.IsEmpty && Refusals.IsEmpty;
 
-    /// <param name="ecs">The state of the ECS services. It must cover all slots in <see cref="Shape.Goal"/>, including those being removed.
-    /// The same applies to <paramref name="cluster"/>.</param>
-    /// <param name="last">The size and duration of the last drain.</param>
+    /// <summary>Returns the steps that add, change and remove slots, and any reasons to refuse the change.</summary>
+    /// <param name="ecs">The state of every slot's ECS service, including the slots being removed.</param>
+    /// <param name="cluster">The state of Elasticsearch, for the same slots.</param>
+    /// <param name="last">The size and duration of the previous drain, which the plan shows for comparison.</param>
     public static ReshapePlan Of(
         Shape shape, EcsSnapshot ecs, ClusterSnapshot cluster, Policy policy, DrainPace last = default)
     {
@@ -70,7 +71,9 @@ public sealed record ReshapePlan(ImmutableArray<Finding> Refusals, ImmutableArra
 
         var text = step.Kind switch
         {
-            ReshapeKind.EndDrain => $"cancel the drain of {view.Goal.Names(step.Slots)}, which an interrupted run began",
+            ReshapeKind.EndDrain =>
+                $"cancel the drain of {view.Goal.Names(step.Slots)}: "
+                    + $"an interrupted run began to move shards away, which is no longer needed",
             ReshapeKind.ClearVotingExclusions => $"let {view.Goal.Names(step.Slots)} vote again",
             _ => step.Explain(view.Shape) + load + time,
         };

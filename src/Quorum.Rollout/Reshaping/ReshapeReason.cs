@@ -28,7 +28,8 @@ internal static class ReshapeReason
         return new(
             StalledName,
             $"{Left(view, slots)}, and shard {shard} is not moving",
-            "make sure that another node can take the shard, or revert your change to the slots; then run again. "
+            "make sure that a remaining node without a copy of the shard can take it, "
+                + "or revert your change to the slots; then run again. "
                 + $"See GET /{shard.Index}/_settings and {ExplainAllocation(shard, copy.Primary)}");
     }
 
@@ -59,7 +60,8 @@ internal static class ReshapeReason
 
         return new(
             "exclusion-of-others",
-            $"somebody else excluded {List(names)} from voting, and Quorum cannot clear its own exclusions without also clearing theirs",
+            $"somebody else excluded {List(names)} from voting. This change needs a temporary voting exclusion too, "
+                + $"and clearing that one would also clear theirs",
             "if nobody needs the exclusions, clear them: DELETE /_cluster/voting_config_exclusions?wait_for_removal=false; then run again");
     }
 

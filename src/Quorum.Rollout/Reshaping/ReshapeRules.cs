@@ -11,8 +11,8 @@ internal static class ReshapeRules
     public const int LeastVoters = 3;
 
     /// <summary>
-    /// The safety rules for removing a slot or changing its roles, in the order in which they are checked. <c>--skip-rules</c> affects only
-    /// the rules that also apply to a roll.
+    /// The safety rules for removing a slot or changing its roles, in the order in which they are checked. Rules that are defined in this
+    /// class, such as <c>only-copy</c>, cannot be turned off with <c>--skip-rules</c>.
     /// </summary>
     private static readonly Func<ReshapeView, SlotSet, Finding?>[] InOrder =
     [
@@ -61,8 +61,8 @@ internal static class ReshapeRules
     }
 
     /// <summary>
-    /// Requires that every shard has a started copy on another slot. Elasticsearch cannot report the shards of a node that is down, so any
-    /// missing shard may be on that node.
+    /// Blocks the removal of slots until every shard has a started copy elsewhere. Even a shard with no known copy blocks the removal,
+    /// because its data may be on a stopped slot that is about to be removed.
     /// </summary>
     private static Obstacle? NoOnlyCopy(ReshapeView view, SlotSet slots)
     {
@@ -80,8 +80,8 @@ internal static class ReshapeRules
     }
 
     /// <summary>
-    /// Blocks changes to a slot whose node has a shutdown record that Quorum did not create. Somebody else is working on the node, and
-    /// Quorum cannot tell how long the node has been out of the load balancer.
+    /// Blocks the removal of a slot if somebody else has registered its node with Elasticsearch's node shutdown API. That person may still
+    /// be working on the node.
     /// </summary>
     private static Obstacle? NoRecordOfOthers(ReshapeView view, SlotSet slots)
     {
@@ -123,9 +123,10 @@ internal static class ReshapeRules
         if (voting >= least && others >= least) return null;
 
         return new(
-            $"this step requires at least {Count(least, "voting node")} now, and {Count(least, "master-eligible node")} afterwards. "
+            $"taking a node out requires at least {Count(least, "voting node")} now, "
+                + $"and {Count(least, "master-eligible node")} afterwards. "
                 + $"The cluster has {Count(voting, "voting node")}, and would have {Count(others, "master-eligible node")} "
                 + $"without {view.Goal.Names(slots)}",
-            ReshapeReason.SeeVoters);
+            $"bring back any master-eligible node that is missing; {ReshapeReason.SeeVoters}");
     }
 }

@@ -35,7 +35,10 @@ internal sealed class ReshapeView
     /// <summary>True once the change of slots or roles has passed all of this run's preflight checks.</summary>
     public bool HasPassedRefusals { get; init; }
 
-    /// <summary>For each slot that will have no data role, a relocating shard whose files may still be on that slot's volume.</summary>
+    /// <summary>
+    /// The slots that cannot give up their data role yet, because they may still have shard files. Elasticsearch would refuse to start on
+    /// such a slot. Each value is an example shard for the message.
+    /// </summary>
     public Dictionary<int, ShardView> WithLeftFiles { get; init; } = [];
 
     public Shape Shape { get; }
@@ -45,7 +48,10 @@ internal sealed class ReshapeView
 
     public Marks Marks { get; }
 
-    /// <summary>The roles that the slots have once the new slots have joined.</summary>
+    /// <summary>
+    /// The current node roles of every slot, including slots being removed. A slot that does not exist yet is listed with its configured
+    /// roles.
+    /// </summary>
     public Layout Present { get; }
 
     public Layout Declared { get; }
@@ -75,13 +81,8 @@ internal sealed class ReshapeView
 
     /// <summary>Sorts slots into the order in which they change roles or are removed.</summary>
     /// <remarks>
-    /// The sort keys, most important first:
-    /// 1. Slots that keep all their current roles go first.
-    /// 2. Slots that become master-eligible go first.
-    /// 3. Slots whose change has already begun go first.
-    /// 4. Slots that are down go first.
-    /// 5. The elected master goes last if it loses the master role.
-    /// 6. Slots go zone by zone, so that neither tier loses all its nodes when two node groups swap tiers.
+    /// Slots that only gain roles go before slots that lose roles, so that a replacement is ready first. Ties are sorted by zone: if the
+    /// hot and warm groups swap roles, changing one entire group first would leave a tier without nodes.
     /// </remarks>
     public IEnumerable<int> InOrder(SlotSet slots) => slots.AsEnumerable()
         .OrderBy(LosesRoles)
@@ -111,8 +112,8 @@ internal sealed class ReshapeView
     public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
 
     /// <summary>
-    /// Returns the running slots that are due for removal and are fully drained, but have no Elasticsearch shutdown record yet. The record
-    /// takes a slot out of the load balancer. Creating it before the drain finishes would pause snapshots of the slot's shards.
+    /// Returns the slots that Quorum should now register for removal with Elasticsearch's node shutdown API. A slot must hold no shards by
+    /// then, because registering it would pause the snapshots of its shards.
     /// </summary>
     public SlotSet NeedingRecord(SlotSet slots)
     {

@@ -7,16 +7,18 @@ namespace Quorum.Rollout.Reshaping;
 /// Checks whether each tier that loses a slot can still hold its shards. It applies Elasticsearch's allocation rules: one copy of a shard
 /// per node, zone awareness, allocation filters, shard limits and the low disk watermark.
 /// </summary>
-/// <param name="emptied">A slot that is being drained: it still has its roles, but may hold no shards.</param>
+/// <param name="emptied">A slot that must hand over all its shards before its node roles change.</param>
 internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSet emptied)
 {
     private const int MostNames = 5;
     private const double DefaultWatermark = 0.85;
 
     private readonly string _when =
-        emptied.IsEmpty ? "" : $"while {view.Goal.Names(emptied)} is drained to change its roles, ";
+        emptied.IsEmpty ? "" : $"{view.Goal.Names(emptied)} must be drained to change its roles, but cannot be: ";
 
-    /// <summary>The cluster-wide allocation filter without Quorum's own entries.</summary>
+    /// <summary>
+    /// The cluster-wide allocation filter as the user set it, without the node names that Quorum adds temporarily to drain slots.
+    /// </summary>
     private readonly AllocationFilter? _common = view.Marks.Hidden([]).Filter;
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
@@ -97,7 +99,10 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
         }
     }
 
-    /// <summary>Finds shard copies that must move but are blocked by an allocation setting, although their tier has enough nodes.</summary>
+    /// <summary>
+    /// Finds shard copies that could not leave a draining slot, because allocation filters or their index's <c>total_shards_per_node</c>
+    /// keep them off the remaining nodes.
+    /// </summary>
     /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
     private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
     {
@@ -200,7 +205,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
 
         var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
         return $"tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit "
-            + $"(capacity below the low watermark: {List(perZone)})";
+            + $"after the change (capacity below the low watermark: {List(perZone)})";
     }
 
     private string? WhyLargestShardDoesNotFit(Pool pool)
@@ -226,8 +231,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
 
     /// <summary>
-    /// Returns the maximum number of a shard's copies that fit on the given slots of one zone. Zone awareness spreads the copies evenly
-    /// over all zones, including any zone that is being removed.
+    /// Returns how many copies of one shard Elasticsearch allows on these slots, which share a zone. For example, with four copies and
+    /// three zones, zone awareness allows two per zone. Each slot can take only one.
     /// </summary>
     private int InZone(SlotSet slots, int copies)
     {

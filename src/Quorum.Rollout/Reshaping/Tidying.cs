@@ -8,14 +8,15 @@ internal static class Tidying
 {
     public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
     {
-        // Clear Quorum's voting exclusions before a run's first roll, because that roll would wait until no master is excluded.
+        // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
+        // master is excluded. Quorum sets them again later if it needs them.
         var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
         return Keep(view, Draining(view), excluded);
     }
 
     /// <summary>
-    /// Cleans up after a halt. Slots normally keep draining, because cancelling would undo hours of shard relocation. Draining is cancelled
-    /// only if it cannot finish, or if unassigned shard copies may need those slots.
+    /// Returns the next clean-up step after a change of slots or roles has halted. Quorum's voting exclusions are cleared. A drain
+    /// continues if the cluster is green and the drain can finish, because cancelling it could undo hours of shard relocation.
     /// </summary>
     public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
     {
@@ -32,9 +33,11 @@ internal static class Tidying
         InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
 
     /// <summary>
-    /// Decides to remove the allocation filters, shutdown records and voting exclusions that Quorum no longer needs. They stay in place for
-    /// the given slots. They also stay for any node that is stopping, so that the node cannot receive shards or vote again.
+    /// Returns the next step that deletes Quorum's obsolete allocation filters, shutdown records or voting exclusions. Those of a stopping
+    /// node are kept until the node has exited.
     /// </summary>
+    /// <param name="draining">The slots that must keep draining.</param>
+    /// <param name="excluded">The slots that must stay excluded from voting.</param>
     private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
     {
         var marks = view.Marks;

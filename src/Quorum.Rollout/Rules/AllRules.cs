@@ -13,7 +13,7 @@ public static class AllRules
 
     /// <summary>Whether what was restarted came back with its data.</summary>
     internal static readonly RollRule SameNode = new(
-        "same-node", "a slot that this roll restarted rejoined with a different node id", NoWait, NodeRules.SameNode);
+        "same-node", "a restarted slot has a new node id, which means that it is not using its previous data", NoWait, NodeRules.SameNode);
 
     internal static readonly RollRule PlannedRoles = new(
         "planned-roles",
@@ -43,7 +43,7 @@ public static class AllRules
     /// <summary>Whether the cluster has recovered.</summary>
     internal static readonly RollRule Green = new(
         "green",
-        "the cluster is not green; during an upgrade, yellow is accepted if the unassigned replicas only wait for an upgraded node",
+        "the cluster is not green; during an upgrade, yellow is accepted if the unassigned replicas need more nodes to be upgraded",
         Recovery,
         ClusterRules.Green)
     {
@@ -52,7 +52,7 @@ public static class AllRules
 
     public static readonly ImmutableArray<RollRule> InOrder =
     [
-        new("same-cluster", "the nodes report a different cluster UUID than the one that was recorded", NoWait, ClusterRules.SameCluster)
+        new("same-cluster", "the nodes report a different cluster UUID than when the cluster formed", NoWait, ClusterRules.SameCluster)
         {
             CanBeSwitchedOff = false,
         },
@@ -82,8 +82,8 @@ public static class AllRules
         new("one-zone", "slots in more than one zone would be down at the same time", Recovery, TopologyRules.OneZone),
         new(
             "voters-under-half",
-            "a master-eligible slot would restart while the voting configuration is incomplete, "
-                + "or its restart would leave at least half of the voting nodes down",
+            "restarting a master-eligible slot would leave at least half of the voting nodes down, "
+                + "or Elasticsearch has yet to add a master-eligible node back to the voting configuration",
             ShortWait,
             TopologyRules.VotersUnderHalf),
         new(
@@ -105,7 +105,7 @@ public static class AllRules
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),
         new(
             WorkRules.SnapshotName,
-            "a running snapshot has not yet saved a primary on a slot that would restart (not checked by `Rollback`)",
+            "a slot that would restart has a primary shard that a running snapshot still needs (not checked by `Rollback`)",
             BackgroundWork,
             WorkRules.NoSnapshot)
         {

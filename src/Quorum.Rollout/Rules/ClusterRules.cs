@@ -22,7 +22,8 @@ internal static class ClusterRules
     /// </summary>
     public static Obstacle? Green(RollView view, SlotSet set)
     {
-        const string goesOn = "watch GET /_cat/recovery?active_only=true; if the roll has halted, run again when the shards have recovered";
+        const string goesOn = "the roll can resume only after the shards have recovered: "
+            + "watch GET /_cat/recovery?active_only=true, then run again";
         var cluster = view.Cluster;
         // Their restart is what may bring the copies back.
         if (!set.IsEmpty && set.IsWithin(view.Unfit & view.Outdated)) return null;
@@ -90,7 +91,8 @@ internal static class ClusterRules
             if (record.IsOurs) continue;
             return new(
                 $"{view.NameOf(record.Slot)} has a shutdown record that somebody else created: \"{record.Reason}\"",
-                $"if nobody needs the record, delete it: DELETE /_nodes/{record.NodeId}/shutdown");
+                $"check whether somebody is working on that node; "
+                    + $"if nobody needs the record, delete it: DELETE /_nodes/{record.NodeId}/shutdown");
         }
         return null;
     }

@@ -31,7 +31,7 @@ internal static class CopyRules
 
     /// <summary>If ILM pins an index to an old node during a stop, that node can be left with the only copy of a shard.</summary>
     private static string HowToGetAReplica(RollView view, ShardView shard) => view.AwaitedByShrinks.ContainsKey(shard.Index)
-        ? "move the index's ILM shrink, which is stuck on a node with the old version. "
+        ? "let the shard get a second copy: an ILM shrink has pinned its index to a node that is not upgraded yet. "
             + "Find an upgraded node in the index's tier (GET /_cat/nodes?full_id=true&h=id,name,version), and pin the index to its ID: "
             + $$"""PUT /{{shard.Index}}/_settings {"index.routing.allocation.require._id":"ID"}"""
         : $"find and fix what keeps the replica from starting in another zone: {ExplainAllocation(shard, primary: false)}";

@@ -26,9 +26,10 @@ internal static class IlmWork
     }
 
     /// <summary>
-    /// Finds the ILM shrinks that cannot finish until more nodes are upgraded, because Elasticsearch never copies a shard to an older node.
-    /// Returns each shrink's source index, with the slots that may restart without waiting for the shrink.
+    /// Finds the ILM shrinks that would deadlock an upgrade. A roll normally waits for a shrink, but these shrinks are themselves waiting
+    /// for a node to be upgraded.
     /// </summary>
+    /// <returns>For each index that is being shrunk, the slots that the roll may restart to break the deadlock.</returns>
     public static Dictionary<string, SlotSet> AwaitedByShrinks(RollView view) => view.Cluster.Shrinking
         .Select(index => (index, Slots: AwaitedBy(view, index)))
         .Where(each => !each.Slots.IsEmpty)
@@ -40,11 +41,12 @@ internal static class IlmWork
         var source = shards.Where(shard => shard.Index == index).ToList();
         if (source is []) return SlotSet.Empty;
 
-        // The shrunken index is complete except for its replicas. ILM deletes the source index once the replicas have started.
+        // Let any slot restart if the shrunken index's replicas need an upgraded node. The shrink cannot finish without them.
         var target = shards.Where(shard => shard.Index.StartsWith(Shrunk, StringComparison.Ordinal) && IsNamedAfter(shard.Index, index));
         if (target.Any(shard => shard.Unassigned > 0 && ClusterRules.OnlyOlderNodesAreFree(view, shard))) return view.Goal.All;
 
-        // A shard cannot move to the shrink node while that node runs an older version than the node with the primary.
+        // A shrink first gathers the index's shards on one node. If that node's version is too old to receive them, let the roll upgrade
+        // the node without waiting for the shrink.
         var pinned = view.Cluster.Joined.Where(slot => PlacementRules.MayHold(view, source[0], slot));
         var ungathered = source.Where(shard => !shard.Touches(pinned) && shard.PrimarySlot >= 0);
         var isTooOld = ungathered.Any(shard => pinned.All(slot => nodes[slot]!.Version < nodes[shard.PrimarySlot]?.Version));

@@ -113,8 +113,8 @@ internal static class NodeRules
                 $"Elasticsearch on {view.NameOf(slot)} did not stop cleanly "
                     + $"({exit}{took}; the stop timeout is {Span(view.Policy.StopTimeout)})",
                 $"look for an OOM kill or a slow flush with {Advice.Logs.With("--logs-of", view.NameOf(slot))}; "
-                    + "if the shutdown was slow, raise stopTimeout and ECS_CONTAINER_STOP_TIMEOUT; "
-                    + "then run again to resume the roll (the slot is already back)");
+                    + "this slot is already back, but the next slots could be killed in the same way. "
+                    + "Fix the cause, then run again to resume the roll");
         }
         return null;
     }

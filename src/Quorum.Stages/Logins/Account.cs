@@ -39,7 +39,8 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     internal bool OwnsPassword { get; init; }
 
     /// <summary>
-    /// The command that manages the account: Application, Monitoring, Shipper or Reader. It is Reader if the account has only custom roles.
+    /// The name of the build target that manages this login, such as "Application" for <c>./build.sh Application</c>. A login with only
+    /// custom roles is managed by "Reader".
     /// </summary>
     internal string Target
     {
@@ -123,7 +124,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
 
         var first = name.Split('-')[0];
         return $"a name without a hyphen, e.g. {name.Replace('-', '_')}. "
-            + $"With the hyphen, another application named {first} would have access to {first}-*, including the indices of {name}";
+            + $"Every application owns the indices NAME-*, so an application named {first} would also own the indices of {name}";
     }
 
     private static Account With(string name, string role, IEnumerable<string> indices, string[] rights)

@@ -10,10 +10,7 @@ namespace Quorum.Logins;
 /// Creates, updates and invalidates the API keys of logins. Each API key has the permissions of its login, and is replaced when the login's
 /// password is rotated. If a run is interrupted, the next run completes the changes.
 /// </summary>
-/// <remarks>
-/// Quorum creates the keys as the superuser, because only a key's owner can change the key's permissions later. To own its key, a login
-/// would need a privilege that also allows it to create more keys.
-/// </remarks>
+/// <remarks>The superuser owns all these keys, so that applications need no privilege to create API keys.</remarks>
 internal sealed class AccountKeys(SecretStore store, SecretNames names, ElasticsearchClient superuser, IClock clock)
 {
     private const string Lost = "is missing from the cluster";
@@ -123,7 +120,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         foreach (var user in inactive.Intersect(owners))
         {
             await superuser.InvalidateApiKeysOfAsync(user, cancellation);
-            _changes.Add($"invalidated the keys that user {user} created");
+            _changes.Add($"invalidated the keys created by the deleted or disabled user {user}");
         }
     }
 
@@ -148,7 +145,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         var kept = new Dictionary<string, NativeUser>();
         foreach (var (user, id) in ids)
         {
-            // This user is about to get a new API key. The old key's id stays in SSM until the new id overwrites it.
+            // Skip the user that is about to get a new API key. Storing that key overwrites the old id in SSM anyway.
             if (user == lack?.User.Username) continue;
 
             var trouble = TroubleOf(keys.GetValueOrDefault(id));
@@ -165,8 +162,8 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         return lack;
     }
 
-    /// <returns>The Elasticsearch user that the login in SSM currently refers to, or null if that user should not have an API
-    /// key.</returns>
+    /// <summary>Returns the login's active Elasticsearch user, such as <c>shop-a</c>, whose credentials clients read from SSM.</summary>
+    /// <param name="holders">The users that are configured to have an API key. If the active user is not one, the result is null.</param>
     private async Task<NativeUser?> PublishedHolderAsync(
         string account, Dictionary<string, NativeUser> holders, CancellationToken cancellation)
     {
@@ -214,7 +211,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
         try
         {
             await superuser.UpdateApiKeyAsync(key.Id, permissions.Roles, permissions.Metadata(account), cancellation);
-            _changes.Add($"updated the permissions of a key of {account}");
+            _changes.Add($"updated the permissions of {account}'s key");
         }
         catch (ElasticsearchException e)
             when (e.Status == HttpStatusCode.MethodNotAllowed || e.Reason.Contains("no handler found"))
@@ -222,8 +219,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
             _warnings.Add(
                 $"an API key of {account} keeps its previous permissions, "
                 + "because Elasticsearch before 8.4 cannot update API keys; "
-                + $"to replace the key, use --login-action rotate, restart the clients, and then use --login-action retire; "
-                + $"see {Advice.Docs("access")}");
+                + $"to get a key with the new permissions, rotate the login: see {Advice.Docs("access")}");
         }
     }
 

@@ -103,7 +103,10 @@ public sealed partial record AccountRequest(
         return chosen;
     }
 
-    /// <summary>Returns the command that runs another action on the same account.</summary>
+    /// <summary>
+    /// Returns the command line that applies an action to this login, such as <c>./build.sh Reader --reader-name ada --login-action
+    /// rotate</c>.
+    /// </summary>
     public string Command(LoginAction action) => AdviceTo(action).ToString();
 
     /// <inheritdoc cref="Command"/>
@@ -111,7 +114,7 @@ public sealed partial record AccountRequest(
         action == LoginAction.Create ? Named : Named.With("--login-action", $"{action}".ToLowerInvariant());
 
     /// <summary>
-    /// The command with all its options. It contains no secret, because --login-key takes a setting and not the key itself.
+    /// The command with all its options. It is safe to print: <c>--login-key</c> is only true, false or a lifetime such as 90d.
     /// </summary>
     internal Advice Typed
     {

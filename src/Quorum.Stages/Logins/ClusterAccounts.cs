@@ -20,8 +20,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     internal const string DisabledKey = "quorum_disabled";
     internal const string OwnPasswordKey = "quorum_own_password";
 
-    // These values record who disabled a user. A user that was disabled by hand stays disabled even if its account is added back to
-    // cluster/users.yml.
+    // The values of quorum_disabled in an Elasticsearch user's metadata. When a login is added back to cluster/users.yml, Quorum enables
+    // the user again only if Quorum itself disabled it.
     internal const string ByQuorum = "by quorum", ByHand = "by hand";
 
     internal AccountKeys Keys { get; } = new(store, names, client, client.Clock);
@@ -100,7 +100,8 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             && !IsDisabled(user);
     }
 
-    /// <returns>False if nothing had to change, because SSM already stores the credentials of one of the account's users.</returns>
+    /// <summary>Makes sure that the login has credentials in SSM, and that their user exists in Elasticsearch.</summary>
+    /// <returns>False if both were already in place.</returns>
     private async Task<bool> EnsureLoginAsync(
         Account account, IReadOnlyList<NativeUser> users, CancellationToken cancellation)
     {
@@ -212,7 +213,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         return users is [var only] ? only.Username : null;
     }
 
-    /// <summary>Resumes an interrupted rotation from the given user to the account's other user.</summary>
+    /// <summary>
+    /// Resumes an interrupted password rotation. A rotation switches a login between two Elasticsearch users, for example from
+    /// <c>shop-a</c> to <c>shop-b</c>.
+    /// </summary>
     internal async Task FinishRotationAsync(string account, string previous, CancellationToken cancellation)
     {
         var login = await new LoginReader(store, names).CredentialsAsync(account, cancellation);
@@ -227,10 +231,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         await AlignKeysAsync(account, cancellation);
     }
 
-    /// <summary>Deletes the account's previous user after a rotation, and invalidates that user's API keys.</summary>
-    /// <returns>False when the account has no previous user.</returns>
+    /// <summary>Finishes a password rotation: deletes the Elasticsearch user with the old password, and invalidates its API keys.</summary>
+    /// <returns>False if there is no such user.</returns>
     /// <exception cref="StageException">
-    /// The new user had no valid API key until this call created one. The previous user is kept, because clients still need its key.
+    /// The replacement API key was missing, and has only now been created. Clients must switch to it before the old key is invalidated.
     /// </exception>
     public async Task<bool> RetireAsync(string account, CancellationToken cancellation)
     {
@@ -244,9 +248,9 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         var hasNewKey = await Keys.AlignAsync(account, users, cancellation);
         if (hasNewKey)
             throw new StageException(
-                $"The previous login of {account} was not deleted. This run had to create a new API key, "
-                    + "and the clients do not have that key yet.",
-                $"restart the clients that log in as {account}, then run {Advice.Again}");
+                $"The previous login of {account} was not deleted, because clients may still use its API key. "
+                    + $"The replacement key was missing or invalid, so Quorum has just stored a new one in SSM.",
+                $"restart the clients that log in as {account} so that they read the new key, then run {Advice.Again}");
 
         await Keys.AlignAsync(account, [.. users.Except([previous])], cancellation);
         await DeleteUserAsync(previous.Username, cancellation);
@@ -325,8 +329,9 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (foreign is null) return users;
 
         throw new StageException(
-            $"The login {account} needs the user name {foreign.Username}, but a user with that name was already created by hand.",
-            "choose another name, or delete that user");
+            $"The Elasticsearch user {foreign.Username} was already created by hand. "
+                + $"Quorum needs that name, because the login {account} alternates between the users {account}-a and {account}-b.",
+            $"choose another name for the login, or delete the user {foreign.Username}");
     }
 
     private static string[] OwnRoles(string account) =>

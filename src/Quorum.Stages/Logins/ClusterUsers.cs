@@ -114,8 +114,9 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         catch (ElasticsearchException e) when (e.Status == HttpStatusCode.Unauthorized)
         {
             throw new StageException(
-                $"The cluster refuses the new password of {login.User} ({login.PasswordParameter}): {e.Reason}",
-                "run the command again; until the rotation succeeds, the previous user and password stay in use");
+                $"The cluster refuses the new password that Quorum has just set for its own user {login.User} "
+                    + $"({login.PasswordParameter}): {e.Reason}",
+                "run the command again to try with another password; until then, Quorum keeps using its previous credentials");
         }
     }
 
@@ -137,11 +138,10 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                $"if the password is wrong, delete that SSM parameter, "
-                    + $"then let Quorum set a new password with its emergency superuser: {Advice.ProvisionInfra}\n"
-                    + $"or store the correct password: aws ssm put-parameter --type SecureString --overwrite "
-                    + $"--name {login.PasswordParameter} --value file://FILE; "
-                    + $"if nobody knows the password, first log in to a node and run elasticsearch-reset-password");
+                $"delete that SSM parameter, then let Quorum reset the password: {Advice.ProvisionInfra}\n"
+                    + $"or store the correct password, if you know it: aws ssm put-parameter --type SecureString --overwrite "
+                    + $"--name {login.PasswordParameter} --value file://FILE\n"
+                    + $"or run elasticsearch-reset-password on a node, and store the new password in the same way");
         }
     }
 

@@ -10,7 +10,7 @@ internal sealed record KeyChoice(bool IsWanted, int? Days = null)
     /// <summary>The user metadata field that stores the API key setting. It is absent for a login without a key.</summary>
     public const string Field = "quorum_api_key";
 
-    public const string Choices = "true, false, or the key's lifetime in days, from 1d to 3650d";
+    public const string Choices = "true, false, or the API key's lifetime in days with the suffix d, from 1d to 3650d";
 
     private const int MaxDays = 3650;
 
@@ -28,7 +28,7 @@ internal sealed record KeyChoice(bool IsWanted, int? Days = null)
         return isNumber && days is >= 1 and <= MaxDays ? new(IsWanted: true, days) : null;
     }
 
-    /// <param name="metadata">The metadata of one of the login's users.</param>
+    /// <summary>Reads from an Elasticsearch user's metadata whether the user should have an API key, and with what lifetime.</summary>
     public static KeyChoice In(JsonNode? metadata) => Parse(metadata?[Field]?.ToString()) ?? None;
 
     public override string ToString()

@@ -40,15 +40,15 @@ internal abstract record LoginCommand : Command
     public static StageOutcome Preview(AccountRequest request) => StageOutcome.Planned($"{request.Kind}", request switch
     {
         { Name: null } => "would list who has a login",
-        { Key.IsWanted: true } => $"would create or update the role, user, login and API key of {request.Name}",
+        { Key.IsWanted: true } => $"would create or update the role, user, stored password and API key of {request.Name}",
         { Key.IsWanted: false } =>
-            $"would create or update the role, user and login of {request.Name}, and invalidate its API key",
+            $"would create or update the role and user of {request.Name}, and invalidate its API key because --login-key is false",
         { Permissions: { } rights } =>
-            $"would create or update the login of {request.Name}, with the permission level \"{ApplicationRole.Word(rights)}\"",
-        { Action: LoginAction.Create } => $"would create or update the role, user and login of {request.Name}",
+            $"would create or update the role and user of {request.Name}, with --application-rights {ApplicationRole.Word(rights)}",
+        { Action: LoginAction.Create } => $"would create or update the role, user and stored password of {request.Name}",
         { Action: LoginAction.Rotate } => $"would give {request.Name} a new login, and keep the previous login working",
         { Action: LoginAction.Retire } => $"would delete the previous login of {request.Name}",
-        _ => $"would delete the role, users and login of {request.Name}, but keep all indices",
+        _ => $"would delete the role, users and stored passwords of {request.Name}, but keep all indices",
     });
 
     public override Advice Finish => Request.Typed;
@@ -56,8 +56,8 @@ internal abstract record LoginCommand : Command
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns true if the command failed with the login half changed, so that it must be run again. Any failed API call counts as such a
-    /// failure. If Quorum refused the command, the result is true only if an earlier run left a change that can still be completed.
+    /// Returns whether to record the failed command as unfinished. After an API error, Quorum assumes that the change is half done, such as
+    /// a user without credentials in SSM. A refused command counts only if it was resuming such a change.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
@@ -241,7 +241,7 @@ internal abstract record LoginCommand : Command
                 return await RotateAsync(run, accounts, name);
             case LoginAction.Retire:
                 var hadPrevious = await accounts.RetireAsync(name, cancellation);
-                return Outcome(hadPrevious, $"{name} keeps its current login; any previous login no longer works");
+                return Outcome(hadPrevious, $"only the newest credentials of {name} work now; any from before a rotation are deleted");
             default:
                 await accounts.RemoveAsync(name, cancellation);
                 return Outcome(changed: true, $"{name} can no longer log in; no index was deleted");
@@ -249,8 +249,8 @@ internal abstract record LoginCommand : Command
     }
 
     /// <summary>
-    /// Rotates the login. The user being replaced is recorded first, because a resumed run could not otherwise know which of the two users
-    /// is new.
+    /// Rotates the password by adding a second Elasticsearch user, so that the old password works until clients have switched. The old
+    /// user's name is saved first, so that a resumed run can tell the two users apart.
     /// </summary>
     private async Task<StageOutcome> RotateAsync(CommandRun run, ClusterAccounts accounts, string name)
     {
@@ -293,8 +293,8 @@ internal abstract record LoginCommand : Command
         if (endpoint is not null || run.Settings.Cloud == CloudKind.Local) return outcome;
         return outcome.Warn(
             "the cluster has no load balancer, so the address shown is one node's address. "
-                + "The security group for clients gives no access to it: "
-                + "set \"loadBalancer\": true in InfraOptions");
+                + "The security group for clients does not allow connections to nodes. "
+                + "To give clients an address that they can reach, set \"loadBalancer\": true in InfraOptions");
     }
 
     private static async Task<Uri> FirstNodeAsync(ProvisionedCluster cluster, CancellationToken cancellation)

@@ -37,8 +37,8 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
     }
 
     /// <summary>
-    /// Stores a new API key in SSM. The id is written before clients can read the key, because Quorum invalidates a key whose id is not in
-    /// SSM.
+    /// Stores a new API key in three SSM parameters. The id goes first: after a crash, the next run invalidates any key whose id is not in
+    /// SSM, even if clients already use that key.
     /// </summary>
     public async Task PublishAsync(string account, string user, NewApiKey key, CancellationToken cancellation)
     {
@@ -48,8 +48,11 @@ internal sealed class PublishedKeys(SecretStore store, SecretNames names)
         await store.WriteSecretAsync(names.ApiKey(account), Encoded(pair), overwrite: true, cancellation);
     }
 
-    /// <summary>Writes the Base64-encoded key if an interrupted run stored only the id:key pair.</summary>
-    /// <returns>False when SSM does not have this key's secret.</returns>
+    /// <summary>
+    /// Finishes storing an API key after an interrupted run. SSM holds each key as <c>id:key</c> and in Base64, and this method rebuilds
+    /// the second form from the first.
+    /// </summary>
+    /// <returns>False if the <c>id:key</c> form is missing too.</returns>
     public async Task<bool> CompleteAsync(string account, string id, CancellationToken cancellation)
     {
         var pair = await store.ReadAsync(names.ApiKeyPair(account), cancellation);

@@ -54,7 +54,7 @@ internal sealed class AliasPlan
         else if (WritesElsewhere(alias, there, here))
             Shortfalls.Add(
                 $"the alias {alias} has a different write index here than on the old cluster; "
-                    + "this move leaves the alias unchanged, because it copies none of the alias's indices");
+                    + $"if that is not intended, correct the alias by hand, because this move does not include its indices");
     }
 
     private void Join(string alias, List<IndexDescription> there, HashSet<string> here)
@@ -76,7 +76,8 @@ internal sealed class AliasPlan
         var absent = names.Where(index => !_moving.Contains(index) && !earlier.Contains(index)).ToList();
         foreach (var index in there.Where(index => _moving.Contains(index.Name) || (follows && earlier.Contains(index.Name))))
         {
-            // An alias with a single index writes to that index unless is_write_index is false.
+            // While some of the alias's indices are not migrated yet, set is_write_index to false on all but the real write index.
+            // Otherwise, if only one index has arrived, Elasticsearch would send the alias's writes to it.
             var options = index.Aliases[alias]!.DeepClone().AsObject();
             if (absent.Count > 0 && index.Name != writer) options[Writes] = false;
             Actions.Add(Action("add", index.Name, alias, options));
@@ -90,14 +91,14 @@ internal sealed class AliasPlan
     }
 
     /// <summary>
-    /// Returns whether a previously moved alias has different write indices on the two clusters. This only causes a warning, because the
-    /// change may be intentional.
+    /// Returns whether an alias that an earlier MoveIn migrated now writes to different indices on the old cluster and on this cluster. A
+    /// rollover on the old cluster can cause this.
     /// </summary>
     private bool WritesElsewhere(string alias, List<IndexDescription> there, HashSet<string> here)
     {
         if (!here.IsSubsetOf(there.Select(index => index.Name)) || !here.All(HasMoved)) return false;
 
-        // If the alias's write index has not been moved, the alias is expected to reject writes on this cluster.
+        // While the alias's write index exists only on the old cluster, the alias should have no write index on this cluster.
         var expected = WriterOf(alias, there) is { } writer && here.Contains(writer) ? writer : null;
         return expected != WriterOf(alias, [.. here.Select(index => _plan.Here[index])]);
     }

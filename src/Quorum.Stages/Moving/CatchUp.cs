@@ -48,7 +48,8 @@ internal sealed class CatchUp(ElasticsearchClient client, RestoreWatch watch, Ac
             if (await RefusalOfAsync(client.DefineAsync(path, gap.Mappings(), cancellation)) is { } why)
                 refused.Add(new(
                     gap.Copy.Name,
-                    $"its mappings have changed on the old cluster since the snapshot, and this cluster rejected the change: {why}",
+                    $"its mappings have changed on the old cluster since the snapshot, "
+                        + $"and this cluster cannot apply the change without a newer snapshot: {why}",
                     MoveProof.NewSnapshot));
         }
 

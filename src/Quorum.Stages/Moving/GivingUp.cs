@@ -39,7 +39,7 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     }
 
     private string Outlook(OpenMove move) =>
-        Deletes ? $"would delete {move} from this cluster" : $"would give up the move and allow writes to {move}";
+        Deletes ? $"would delete {move} from this cluster" : $"would give up the move, but keep {move} on this cluster, ready for writes";
 
     private async Task<List<IndexSettings>> CopiesAsync()
     {

@@ -25,7 +25,7 @@ internal sealed class LastComparison(
         return
         [
             .. copies.Select(DifferenceOf).OfType<Obstacle>(),
-            .. made.Select(index => new Obstacle(index, "it was created on the old cluster during this round", MoveProof.NewSnapshot)),
+            .. made.Select(index => new Obstacle(index, "it was created on the old cluster during this run", MoveProof.NewSnapshot)),
         ];
 
         Obstacle? DifferenceOf(IndexSettings copy) =>

@@ -36,12 +36,13 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
             .. Each(
                 closed,
                 "it has been closed on the old cluster, so its copy cannot be compared",
-                $"open it on the old cluster and take a new snapshot; or delete its copy here: {OpenMove.Deleting(closed)}"),
+                $"open it on the old cluster and take a new snapshot; "
+                    + $"or give up moving just this index, and delete its copy on this cluster: {OpenMove.Deleting(closed)}"),
             .. Each(
                 lastCopies,
                 "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
-                $"if you no longer need the data, delete the copy too: {OpenMove.Deleting(lastCopies)}\n"
-                    + $"or keep it: {OpenMove.Keeping(lastCopies)}"),
+                $"if you no longer need the data, delete just this copy: {OpenMove.Deleting(lastCopies)}\n"
+                    + $"or keep it as an ordinary, writable index: {OpenMove.Keeping(lastCopies)}"),
             .. Disproved(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
@@ -50,8 +51,8 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     private bool IsSelected(string index) => plan.Request.Selects(index) && RestoreSelection.StreamOf(index) is null;
 
     /// <summary>
-    /// Compares the indices that are already restored from the selected snapshot with their originals on the old cluster. An original may
-    /// have newer writes than its copy, except in the final MoveIn run.
+    /// Returns a problem for each restored index that does not match its original on the old cluster. Newer writes on the old cluster count
+    /// as a problem only with <c>--move-last</c>.
     /// </summary>
     private IEnumerable<Obstacle> Disproved()
     {

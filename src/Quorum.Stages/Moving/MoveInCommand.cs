@@ -33,8 +33,8 @@ internal sealed record MoveInCommand(
     public override void Check() => _ = Request;
 
     /// <summary>
-    /// Returns true if the failed MoveIn run must be repeated to finish its work, for example after the old cluster rejected the login.
-    /// Returns false if one of Quorum's own checks refused the run.
+    /// Returns whether to record the failed run as unfinished work to resume. A run that Quorum's own checks refused is not recorded,
+    /// because resuming it would only be refused again.
     /// </summary>
     public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
         Task.FromResult(failure is not MoveRefusedException);

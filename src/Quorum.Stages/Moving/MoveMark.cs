@@ -52,6 +52,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
         return new(from, time, aliases == "aliases", Number(writes), bytes) { StaysReadOnly = more.Contains(ReadOnly) };
     }
 
+    /// <summary>Returns how many write operations an index has had, based on the sequence numbers of its primary shards.</summary>
     /// <returns>Null when a primary shard does not respond.</returns>
     public static long? WritesOf(IEnumerable<ShardFacts> primaries)
     {

@@ -24,7 +24,7 @@ internal sealed record MovePlan(
     /// </summary>
     public OldState? Old { get; init; }
 
-    /// <summary>This cluster's indices. They are read only for a comparison with <see cref="Old"/>.</summary>
+    /// <summary>The settings, mappings and aliases of this cluster's indices. Empty unless <c>--move-old-cluster</c> is set.</summary>
     public IReadOnlyDictionary<string, IndexDescription> Here { get; init; } = new Dictionary<string, IndexDescription>();
 
     /// <summary>The indices that any snapshot of the repository holds.</summary>
@@ -44,8 +44,8 @@ internal sealed record MovePlan(
 
     /// <summary>The copied indices to delete, because their originals were deleted on the old cluster.</summary>
     /// <remarks>
-    /// An index that is in no snapshot is not deleted, because its data would be lost. An index that is still in the selected snapshot is
-    /// not deleted until the final MoveIn run, in case <c>--move-old-cluster</c> points to the wrong cluster.
+    /// A copy is deleted only if one of the old cluster's snapshots still has the data. Before the final MoveIn run, the selected snapshot
+    /// must also confirm the deletion by lacking the index, in case <c>--move-old-cluster</c> is the wrong address.
     /// </remarks>
     public List<string> Expired =>
     [
@@ -93,15 +93,16 @@ internal sealed record MovePlan(
     /// <summary>Returns whether the index has a different number of shards in the snapshot, which prevents restoring over it.</summary>
     public bool HasOtherShards(string index) => DetailOf(index).ShardCount is > 0 and var shards && shards != Primaries[index].Count();
 
-    /// <returns>Null unless this cluster has a copy of one of the old cluster's indices under that name.</returns>
+    /// <summary>Returns how a copied index's settings and mappings differ from its original on the old cluster.</summary>
+    /// <returns>Null if the copy or the original is not found.</returns>
     public DefinitionGap? GapOf(string index) =>
         Here.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
             ? new(copy, original) { FittingReplicas = SurplusReplicas.Fitting(Site, original.Settings) }
             : null;
 
     /// <summary>
-    /// Returns true if the copied index is up to date and need not be restored again. A final MoveIn run without the old cluster's address
-    /// restores every index, because it can get aliases and lifecycle policies only from the snapshot.
+    /// Returns true if the copied index is up to date and need not be restored again. Always false in a final MoveIn run without
+    /// <c>--move-old-cluster</c>: that run must restore the aliases and lifecycle settings, which earlier runs leave out.
     /// </summary>
     private bool IsKept(string index)
     {
@@ -113,8 +114,8 @@ internal sealed record MovePlan(
 
     /// <summary>Returns whether the copied index has the same documents as its original on the old cluster.</summary>
     /// <remarks>
-    /// Equal sequence numbers do not prove this: a snapshot taken during indexing can contain write 100 but miss write 99. The index would
-    /// then be larger in the next snapshot, so its sizes in the two snapshots are also compared.
+    /// Equal sequence numbers are not enough: the copy may come from a snapshot that caught write 100 but missed write 99. The index must
+    /// therefore also have the same size in that snapshot and in the snapshot that is selected now.
     /// </remarks>
     private bool HasTheSameDocuments(string index) =>
         MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;

@@ -12,7 +12,7 @@ namespace Quorum.Moving;
 internal static class MoveProof
 {
     public static Remedy NewSnapshot =>
-        "stop all writers of the old cluster, take a new snapshot there, and run the last round with that snapshot";
+        "stop all writers of the old cluster, take a new snapshot there, and repeat MoveIn --move-last with that snapshot";
 
     /// <summary>
     /// Returns whether an index's restored size can be compared with its size in the snapshot. Either size may be unknown. Snapshots from
@@ -30,7 +30,7 @@ internal static class MoveProof
         var restored = new IndexDetail(origins.Count, origins.Sum(origin => origin.BytesTotal));
         if (!KnowsSizes(saved, origins) || restored == saved) return null;
 
-        return new(index, $"it has {Describe(restored)} here, but {Describe(saved)} in the snapshot", Obstacle.Delete(index));
+        return new(index, $"its copy has {Describe(restored)} here, but {Describe(saved)} in the snapshot", Obstacle.Delete(index));
     }
 
     /// <param name="primaries">This cluster's primary shards.</param>
@@ -45,17 +45,21 @@ internal static class MoveProof
         if (old.OriginalOf(copy) is null || old.Primaries[index].Count() != primaries[index].Count())
             return new(
                 index,
-                "the old cluster lacks it, or has a different index of that name",
+                "the old cluster lacks it, or has a different index of that name: "
+                    + "it was deleted or recreated after the snapshot, or --move-old-cluster points to the wrong cluster",
                 $"check the old cluster's address; if the address is correct, {NewSnapshot}");
 
         foreach (var (here, there) in primaries[index].Zip(old.Primaries[index]))
         {
             if (there.LastWrite is null)
-                return new(index, $"shard {there.Shard} does not respond on the old cluster", "make the index green on the old cluster");
+                return new(
+                    index,
+                    $"shard {there.Shard} does not respond on the old cluster",
+                    "make the index green on the old cluster, then run again");
             if (there.LastWrite != here.LastWrite)
                 return new(index, $"shard {here.Shard} has had {Writes(here)} here, but {Writes(there)} on the old cluster", NewSnapshot);
             if (there.Documents != here.Documents)
-                return new(index, $"shard {here.Shard} has a different number of documents on the old cluster", NewSnapshot);
+                return new(index, $"shard {here.Shard} has a different number of documents here than on the old cluster", NewSnapshot);
         }
 
         return null;

@@ -13,7 +13,7 @@ namespace Quorum.Moving;
 internal sealed record MoveRequest(
     string From, string[] Indices, string[] Except, string? Snapshot, Uri? OldCluster, bool IsLast)
 {
-    /// <summary>Whether to delete or keep the copied indices when the user abandons the migration. Otherwise null.</summary>
+    /// <summary>The value of <c>--move-give-up</c>: "delete" or "keep" the copied indices. Null if the option is not set.</summary>
     public string? GiveUp { get; private init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>

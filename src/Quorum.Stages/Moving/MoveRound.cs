@@ -18,8 +18,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     private const string Name = "MoveIn";
 
     /// <summary>
-    /// The prefix of a checkpoint such as "release 12", which means that MoveIn is about to make 12 indices writable. If the run is
-    /// interrupted, the next run reads the checkpoint.
+    /// The prefix of the progress note that MoveIn saves before it makes the copied indices writable. "release 12" means that 12 indices
+    /// are waiting. If a resumed run finds fewer, some may already have received writes.
     /// </summary>
     private const string Release = "release ";
 
@@ -69,8 +69,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Returns true if the final MoveIn run was interrupted after it had made at least one index writable. Restoring the indices again
-    /// could then overwrite new writes. A run that was interrupted earlier starts over, because the old cluster's data may have changed.
+    /// Returns true if an interrupted MoveIn run has already made some copied indices writable. The caller then only makes the rest
+    /// writable, because another restore could overwrite new writes.
     /// </summary>
     private async Task<bool> HasBegunToReleaseAsync()
     {
@@ -106,8 +106,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
         findings.Shortfalls.ForEach(Warn);
         foreach (var same in findings.OfTheLastRound.GroupBy(obstacle => obstacle.What, obstacle => obstacle.Index))
-            Warn($"a problem with {RestoreSelection.Listed(same)} will stop the last round: {same.Key}; "
-                + "to see the fix, run with --dry-run");
+            Warn($"--move-last will fail for {RestoreSelection.Listed(same)}: {same.Key}; "
+                + $"MoveIn --dry-run lists such problems with their fixes");
         return (plan, findings);
     }
 
@@ -160,14 +160,15 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         var last = Advice.Again.With("--move-snapshot", "NAME").With("--move-last");
         return outcome.Advising(
             $"for another round, take a new snapshot on the old cluster, then run {next}\n"
-                + $"to finish the move and make the copied indices writable: check that --dry-run finds no problem, "
-                + $"stop the writers of the old cluster, take a snapshot there, then run {last}");
+                + $"to finish the move, first repeat this command with --dry-run to check for problems. "
+                + $"If there are none, stop the writers of the old cluster, take a snapshot NAME there, then run {last}");
     }
 
     private async Task<StageOutcome> FinishMoveAsync(
         MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionGap> gaps)
     {
-        const string incomplete = "The move is not complete, and all its indices still refuse writes. These indices failed verification:";
+        const string incomplete =
+            "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
         await RequireNoneAsync(plan, await CatchUp.MappingsAsync(gaps), incomplete);
         await AwaitReplicasAsync(plan);
 
@@ -194,8 +195,8 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     /// <summary>
-    /// Throws if any problem blocks the migration. Before it throws, it records which indices were restored, so that the next round can
-    /// reuse them.
+    /// Throws if the restore or its verification found problems. The indices that did arrive are recorded first, so that the next MoveIn
+    /// run need not restore them again.
     /// </summary>
     private async Task RequireNoneAsync(MovePlan plan, List<Obstacle> obstacles, string headline)
     {

@@ -30,8 +30,8 @@ internal static class MoveSnapshot
         var chosen = meant.Find(each => request.NamesIn(each).Count > 0) ?? meant[0];
         RequireEachPattern(chosen, request);
 
-        // The newest snapshot may cover only some of the old cluster's indices. Without the old cluster's address, Quorum can detect this
-        // only by comparing the snapshot with older snapshots.
+        // Refuse the newest snapshot if it lacks indices that older snapshots have. This check is unnecessary if the user chose the
+        // snapshot, or if Quorum can query the old cluster for its list of indices.
         if (request is { Snapshot: null, OldCluster: null }) RequireComplete(chosen, finished, request);
         return chosen;
     }
@@ -72,7 +72,7 @@ internal static class MoveSnapshot
 
         throw new MoveRefusedException(
             $"The newest snapshot, {chosen.Snapshot}, lacks {RestoreSelection.Listed(lacking)}, which older snapshots contain.",
-            $"take a snapshot of all indices; or, if the missing indices were deleted, "
-                + $"run {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
+            $"take a snapshot of all indices on the old cluster; or, to move without the missing indices, "
+                + $"choose this snapshot explicitly: {Advice.Again.With("--move-snapshot", chosen.Snapshot)}");
     }
 }

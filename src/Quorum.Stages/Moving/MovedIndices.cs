@@ -38,7 +38,7 @@ internal sealed class MovedIndices(
         var unsettled = marked.FindAll(each => each.Index.IsClosed || each.Mark.Writes is null);
         if (unsettled.Count == 0) return;
 
-        // Ignore indices whose shards fail to start. A later step of this run either restores them again or reports them.
+        // Wait for the interrupted run's restores, but do not fail if one of them did. This run checks every index again later.
         await ReopenAsync();
         await AwaitPrimariesAsync([.. unsettled.Select(each => each.Index.Name)]);
         await NoteArrivalsAsync(snapshot: null);
@@ -68,10 +68,9 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Records the write count and size of each newly restored index. The next MoveIn run uses these numbers to detect whether the index
-    /// has changed on either cluster.
+    /// Records each restored index's size and number of write operations, so that the next MoveIn run can detect changes.
     /// </summary>
-    /// <param name="snapshot">The snapshot that this run restores, or null if it has not been chosen yet.</param>
+    /// <param name="snapshot">The snapshot that provides the sizes. If null, no sizes are recorded.</param>
     public async Task NoteArrivalsAsync(SnapshotContent? snapshot)
     {
         var marked = await MarkedAsync();
@@ -110,8 +109,8 @@ internal sealed class MovedIndices(
     }
 
     /// <summary>
-    /// Clears the "stay read-only" flag of each copied index whose original has become writable. The flag is stored in an index setting, so
-    /// that a resumed run knows which indices to make writable without querying the old cluster.
+    /// Updates Quorum's note of which copied indices must stay read-only after the migration. An index no longer must if its write block
+    /// was removed on the old cluster. This method changes no write block itself.
     /// </summary>
     public async Task NoteLiftedBlocksAsync(MovePlan plan)
     {

@@ -20,8 +20,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         ["index.analysis.*", "index.similarity.*", "index.routing.allocation.*.*", "index.number_of_replicas"];
 
     /// <summary>
-    /// Error phrases that indicate a missing plugin or file. Other errors are ignored, because the simulation applies the rules for a new
-    /// index, which are stricter than those for a restored index.
+    /// The phrases in an error of Elasticsearch's simulate index template API that indicate a missing plugin or file. Other errors are
+    /// ignored, because that API is stricter than a restore.
     /// </summary>
     private static readonly string[] Missing =
     [
@@ -31,7 +31,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
 
     private readonly Dictionary<string, string?> _refusals = [];
 
-    /// <returns>Null when the node has all the plugins and word lists.</returns>
+    /// <summary>Checks that this cluster's image has the plugins and files, such as synonym lists, that the index needs.</summary>
+    /// <returns>A problem that describes what is missing, or null if nothing is.</returns>
     public async Task<Obstacle?> ImageAsync(IndexDescription index)
     {
         var error = await RefusalOfAsync(TemplateOf(index));
@@ -77,8 +78,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
         var unknown = new HashSet<string>();
         foreach (var (name, value) in doubtful)
         {
-            // Elasticsearch also reports "unknown setting [name]" for a setting that is merely not allowed on new indices. The setting is
-            // really unknown only if more text follows the name.
+            // The space after "]" in the pattern matters. For a setting that it does not know, Elasticsearch adds a hint: "unknown setting
+            // [x] please check ...". For a setting that is only forbidden on new indices, it adds nothing.
             var error = await RefusalOfAsync(new() { ["settings"] = new JsonObject { [name] = value!.DeepClone() } });
             if (MoveRequest.Matches($"*unknown setting [*{name}] *", error ?? "")) unknown.Add(name);
         }
@@ -114,7 +115,8 @@ internal sealed class NodeFit(ElasticsearchClient client, CancellationToken canc
             .Where(setting => IsAmong(SettingsOfMappings, setting.Key))
             .Select(setting => KeyValuePair.Create(setting.Key, setting.Value?.DeepClone()));
 
-        // Use placeholder names for the aliases, because the real names may be in use on this cluster.
+        // This simulated template tests only the filters of the index's aliases. Give the aliases dummy names, so that a name conflict on
+        // this cluster cannot fail the test.
         var aliases = new JsonObject();
         foreach (var filter in filters)
             aliases[$"quorum-move-check-{aliases.Count}"] = new JsonObject { ["filter"] = filter.Query.DeepClone() };

@@ -42,11 +42,13 @@ internal static class PlanText
         yield return "  Templates, pipelines, policies, scripts, synonym sets, users and roles are not moved: declare them in cluster/.";
         if (plan.Old is not null) yield break;
 
-        yield return "  Without --move-old-cluster, a missing plugin, word list, tier or node attribute is found only during the restore.";
-        yield return "  Also, index write blocks are not copied, and cluster settings and the mappings' boost values are not checked.";
-        yield return "  The last round also restores every index again, even if unchanged, so you must stop writes for longer.";
+        yield return "  Without --move-old-cluster, these limits apply:";
+        yield return "  - A missing plugin, word list, tier or node attribute is found only during the restore.";
+        yield return "  - Index write blocks are not copied, and cluster settings are not compared.";
+        yield return "  - You get no warning about boosts in mappings, which Elasticsearch 8.0 and later ignore.";
+        yield return "  - The last round restores even unchanged indices again, which lengthens the pause in writes.";
         if (!plan.TakesSnapshotsAliases)
-            yield return $"  No aliases are restored, because they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
+            yield return $"  - No aliases are restored, as they may conflict with this cluster's aliases: {Listed(plan.AliasesInUse)}.";
     }
 
     /// <summary>Returns warnings about what the migration omits or changes, such as closed indices and data streams.</summary>

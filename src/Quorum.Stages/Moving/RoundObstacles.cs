@@ -34,8 +34,8 @@ internal sealed class RoundObstacles(MovePlan plan)
         new(index, "the snapshot lacks some of its shards", "make it green on the old cluster, and take a new snapshot");
 
     /// <summary>
-    /// Reports that MoveIn cannot migrate a data stream. The copied stream could roll over to a new backing index that accepts writes. The
-    /// next MoveIn run would restore the stream again and lose those writes.
+    /// Reports that MoveIn does not support data streams. MoveIn keeps copied data read-only until the migration is finished, but a
+    /// rollover would give a stream a new, writable backing index.
     /// </summary>
     private Obstacle Stream(string name)
     {
@@ -67,7 +67,11 @@ internal sealed class RoundObstacles(MovePlan plan)
                 "its write block was removed on this cluster, so clients could write data that the next round would discard",
                 mark.Writes is null ? delete : BlockAgain(index));
         if (mark.MayHideWrites(here, writes))
-            return new(index, "one of its shards does not respond on this cluster", $"see {Advice.Status}; or, {delete}");
+            return new(
+                index,
+                "an earlier round copied it, but one of its shards does not respond on this cluster, "
+                    + "so Quorum cannot check whether the copy has new writes",
+                $"see {Advice.Status}; or, {delete}");
 
         return mark.Taken > plan.Snapshot.StartTimeInMillis
             ? new(index, "it was already restored from a newer snapshot", "choose the newest snapshot with --move-snapshot")

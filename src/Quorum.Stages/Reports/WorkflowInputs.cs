@@ -68,13 +68,13 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
 
     private string Start(string advice, string environment, bool hasSucceeded)
     {
-        // Repeat the failed run's options in the suggested command. Without them, the checks that they overrode would refuse the next run.
+        // Copy the failed run's overrides, such as --allow, into the suggested "gh workflow run" command. The retry needs them too.
         var typed = hasSucceeded ? "" : $"{Advice.Again}";
         var inputs = InputsIn($"{typed} {advice}");
         if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");
         if (IsRefresh(advice) || IsRefresh(typed)) inputs.Add("refresh-instances=true");
 
-        // Pin the commit. A new run would otherwise deploy the newest commit, whose changes the user has not approved.
+        // Make the suggested retry deploy the same commit as the failed run. By default, the workflow deploys the newest commit.
         if (!hasSucceeded && commit() is { } own) inputs.Add($"commit={own}");
 
         return $"gh workflow run {WorkflowFile}{string.Concat(inputs.Select(input => $" -f {input}"))}";
@@ -89,7 +89,8 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
             string.Join('+', values.SelectMany(value => value.Success ? value.Value.Split('+') : ["true"]).Distinct());
     }
 
-    // Matches the option values that read-options.sh accepts, without a trailing comma or full stop.
+    // Finds the options in a line of advice that are also inputs of the GitHub workflow, such as "--skip-rules green". Values may contain
+    // only the characters that the workflow's read-options.sh accepts.
     [GeneratedRegex(
         @"--(?<name>clients-restarted)"
         + @"|--(?<name>confirm|allow|allow-versions|skip-rules) (?<value>[A-Za-z0-9/]([A-Za-z0-9+,._:/-]*[A-Za-z0-9/])?)")]
