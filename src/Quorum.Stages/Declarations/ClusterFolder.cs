@@ -101,7 +101,8 @@ internal static class ClusterFolder
         {
             using var file = File.OpenRead(Path.Combine(folder, path));
 
-            // Read up to four times the allowed size. If a file is both too large and a legacy template, the user then sees both errors.
+            // Read past the size limit, so that an oversized file can still be parsed. If it is a template in the unsupported legacy
+            // format, the user learns that now, and not only after shrinking the file.
             var most = listed.Kind.MaxBytes;
             var bytes = ReadAtMost(file, 4 * most);
             if (bytes.Length > most) RefuseIfLegacyTemplate(listed, bytes, findings);

@@ -46,8 +46,9 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     }
 
     /// <summary>
-    /// Fills in <c>rights</c> for an application that omits it in <c>users.yml</c>. An application that already has <c>wide</c> permissions
-    /// keeps them. Any other application gets <c>narrow</c>.
+    /// Chooses the permissions of an application whose entry in <c>users.yml</c> has no <c>rights</c>. It normally gets the default,
+    /// <c>narrow</c>. If its role in the cluster still has the broader permissions that earlier Quorum releases granted (<c>wide</c>), it
+    /// keeps them, because it may depend on them.
     /// </summary>
     public static Definition WithKeptPermissions(Definition definition, ClusterContent content)
     {
@@ -92,8 +93,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     private static string? MarkOf(Definition user) => user.Body["metadata"]?[ClusterAccounts.AccountKey]?.ToString();
 
     /// <summary>
-    /// Finds the account of an Elasticsearch user that has lost Quorum's metadata. The user <c>NAME-a</c> or <c>NAME-b</c> belongs to the
-    /// account <c>NAME</c> if Deploy created that account.
+    /// Derives a login's name from an Elasticsearch user name: <c>shop-a</c> and <c>shop-b</c> give <c>shop</c>. This is the fallback if a
+    /// manual PUT has erased the login's name from the user's metadata. Returns null if Deploy created no such login.
     /// </summary>
     private static string? AccountOfUnmarked(Definition user, ClusterContent content)
     {
@@ -109,7 +110,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         && $"{user.Body["metadata"]?[ClusterAccounts.DisabledKey]}" != ClusterAccounts.ByQuorum;
 
     /// <summary>
-    /// Returns the change that reverts the given change. A new user is disabled rather than deleted, so no password is lost.
+    /// Returns the change that undoes a change to a user, for rolling back a failed deployment of <c>cluster/</c>. A newly created user is
+    /// only disabled, so that it has the same password when the deployment is retried.
     /// </summary>
     public static Change Reversed(Change change)
     {
@@ -134,7 +136,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         var name = disabled.Id.Name;
         var account = new Account(name, [.. disabled.Stored!.Uses.Select(role => role.Name)]);
         var command = account.Command.With("--login-action", "remove");
-        return $"to enable the user again, put {name} back into users.yml; to delete the user permanently: {command}";
+        return $"to enable the user again, put {name} back into users.yml; "
+            + $"to delete the user permanently, run the command that manages this kind of user: {command}";
     }
 
     /// <exception cref="StageException">A required password is missing or invalid.</exception>
@@ -147,8 +150,10 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         }
     }
 
-    /// <exception cref="StageException">A login needs its first API key, which requires a tunnel, but the cluster is reached through
-    /// RunCommand.</exception>
+    /// <summary>
+    /// Refuses to add an API key to a login unless Quorum has a tunnel to the cluster. Without a tunnel, requests go through SSM Run
+    /// Command, whose history would expose the new key.
+    /// </summary>
     public async Task RequireTunnelForKeysAsync(ChangeSet set, CancellationToken cancellation)
     {
         var firstKeys = set.Changes.Where(change => change.Acts && HasKey(change.Wanted) && !HasKey(change.Stored));
@@ -181,7 +186,8 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (roleName is not null && change.Wanted.Body["own_role"] is JsonObject permissions)
             await superuser.DefineAsync(new Id(Kind.Role, roleName).Path, permissions, cancellation);
 
-        // Only the password is handled here. Deploy updates all API keys in a later step, because a changed role also affects keys.
+        // Set up this login with its password, but not its API key. Deploy updates all API keys together, after it has applied every role,
+        // because a key's permissions come from the roles.
         await _accounts.EnsurePasswordAsync(account, cancellation);
         if (change.ResetsPassword) await ResetPasswordAsync(account.Name, cancellation);
     }

@@ -24,10 +24,16 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>The Elasticsearch version that the file was validated for, or null if the definition was read from the cluster.</summary>
     public Version? Version { get; init; }
 
-    /// <summary>The account's Elasticsearch users that somebody has disabled by hand.</summary>
+    /// <summary>
+    /// For an entry of <c>users.yml</c>: which of its two Elasticsearch user names (<c>NAME-a</c> and <c>NAME-b</c>, which alternate at
+    /// each password rotation) somebody has disabled by hand.
+    /// </summary>
     public IReadOnlyList<string> DisabledUsers { get; init; } = [];
 
-    /// <summary>The account's users that have lost Quorum's metadata because somebody overwrote them with a PUT request.</summary>
+    /// <summary>
+    /// For an entry of <c>users.yml</c>: which of its Elasticsearch user names (<c>NAME-a</c>, <c>NAME-b</c>) somebody has overwritten by
+    /// hand. The overwrite erased the metadata that marks the user as managed by Quorum.
+    /// </summary>
     public IReadOnlyList<string> UnmarkedUsers { get; init; } = [];
 
     public string Hash => JsonTree.Hash(Body);

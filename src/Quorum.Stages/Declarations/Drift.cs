@@ -10,7 +10,7 @@ internal static class Drift
     public static string? RepairReason(Definition stored, ClusterContent content)
     {
         if (stored.UnmarkedUsers.Count > 0)
-            return $"its Elasticsearch user {Words.List(stored.UnmarkedUsers)} was overwritten by hand";
+            return $"it was overwritten by hand in Elasticsearch, where its name is {Words.List(stored.UnmarkedUsers)}";
 
         return content.BrokenLogins.GetValueOrDefault(stored.Id);
     }
@@ -59,7 +59,7 @@ internal static class Drift
     {
         var enable = Superuser.Curl("PUT", $"/_security/user/{user}/_enable");
         return new(
-            $"its Elasticsearch user {user} was disabled by hand, and cannot log in",
+            $"Deploy does not enable this user, because it was disabled by hand in Elasticsearch, where its name is {user}",
             $"remove the user's entry from users.yml, or enable {user} again: {enable}");
     }
 
@@ -71,6 +71,8 @@ internal static class Drift
         var name = setting.Id.Name;
         var value = JsonTree.LooksSecret(name, transient) ? "(secret)" : string.Join(", ", JsonTree.Texts(transient));
         var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
-        return new($"the transient value {value} was set by hand, and overrides the declared value", $"clear the transient value: {clear}");
+        return new(
+            $"the transient value {value} was set by hand, and overrides the value in cluster/. Deploy does not clear it",
+            $"to use the value in cluster/, clear the transient value yourself: {clear}");
     }
 }

@@ -17,7 +17,8 @@ internal sealed class Objections
     {
         _content = content;
 
-        // Track which definitions exist at the moment each file is applied. Removals are ignored, because they are applied last.
+        // Check the files of cluster/ in the order in which Deploy applies them. Each file is checked against the cluster's current content
+        // plus the files before it.
         var present = new Dictionary<Id, Definition>(content.Stored);
         foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
         {
@@ -104,7 +105,8 @@ internal sealed class Objections
         var changed = declared.FirstOrDefault(each => IsWatermark(each) && !_content.Has(each));
         if (changed is null) return;
 
-        // A setting that Quorum created reverts to its default when it is removed from the file.
+        // Compare only the watermarks that will still be set after the deployment. A watermark that was added through
+        // cluster/settings.json, and is no longer in that file, will be reset to its default.
         var staying = present.Values.Where(IsWatermark).Where(each =>
             declared.Contains(each) || _content.Receipts.GetValueOrDefault(each.Id) is not { Made: true });
         var problem = new WatermarkOrder(staying.ToDictionary(each => each.Id.Name, each => $"{each.Body}")).Problem;
@@ -136,8 +138,8 @@ internal sealed class Objections
         if (other.Id.Kind != Kind.Template || other.Id == template.Id) return false;
         if (other.Priority != template.Priority) return false;
 
-        // An earlier Quorum release wrongly stored logs.staging.json as the template "logs.staging" instead of "logs". Ignore a conflict
-        // between these two templates here. ChangeSet handles it by asking the user to delete "logs.staging".
+        // Do not report a conflict between a template and its own misnamed copy. An earlier Quorum release kept a file's profile suffix in
+        // the name: it stored logs.staging.json as "logs.staging" instead of "logs". ChangeSet asks the user to delete that copy.
         if (other.Id.Name == $"{template.Id.Name}.{template.Profile}") return false;
 
         return Patterns(other).Any(theirs => Patterns(template).Any(ours => Vocabulary.Overlap(ours, theirs)));

@@ -62,7 +62,9 @@ internal static class PastedBody
     private static Problem? ForeignFormat(JsonObject role)
     {
         if (role["elasticsearch"] is JsonObject || role["kibana"] is JsonArray)
-            return new("this role is in Kibana's format", "run GET /_security/role/NAME in that Kibana's Console, and paste the response");
+            return new(
+                "this role is in Kibana's format, but Quorum needs Elasticsearch's format",
+                "send GET /_security/role/NAME to the Elasticsearch cluster that has the role, and paste the response into this file");
         if (!OnlyInOpenSearchRoles.Any(role.ContainsKey)) return null;
 
         return new(

@@ -36,8 +36,10 @@ internal sealed record ProfileNames(IReadOnlyList<string> Known, string[] Given)
     /// <summary>Returns the profile whose name is a synonym of the word, such as "production" for "prod", or null.</summary>
     public string? SynonymOf(string word) => Known.FirstOrDefault(SameAs(word).Contains);
 
-    /// <summary>Ranks the files of one definition by their profile. The file with the highest rank is used.</summary>
-    /// <returns>A negative rank for a profile that is not part of this run.</returns>
+    /// <summary>
+    /// Returns a file's precedence, based on the profile in its name. With <c>--profile staging</c>, <c>logs.staging.json</c> (rank 1)
+    /// overrides <c>logs.json</c> (rank 0), and <c>logs.prod.json</c> (rank -1) is ignored.
+    /// </summary>
     public int Rank(string? profile)
     {
         if (profile is null) return 0;

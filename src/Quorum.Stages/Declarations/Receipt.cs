@@ -12,7 +12,8 @@ internal sealed record Receipt(Id Id, bool Made, string Declared = Receipt.Pendi
     public const string Prefix = "cluster.metadata.quorum.", Pending = "-";
 
     /// <summary>
-    /// The value that is recorded instead of a file's hash if the file was deleted but its definition had to stay in the cluster.
+    /// A placeholder for the hash of a file that was deleted from <c>cluster/</c>. It marks an item that Quorum could not remove from
+    /// Elasticsearch, such as a lifecycle policy that is still in use.
     /// </summary>
     public const string NoFile = "no-file";
 

@@ -11,7 +11,10 @@ internal static class Retention
     private const string DeleteAge = "policy.phases.delete.min_age";
     private const string PolicyName = "template.settings.lifecycle.name";
 
-    /// <summary>The fields for which a lower value retains less data, each with the value that is assumed if it is omitted.</summary>
+    /// <summary>
+    /// The retention fields of policies, templates and cluster settings. Lowering any of them deletes data sooner. Each field maps to the
+    /// number that Quorum assumes when the field is not set.
+    /// </summary>
     private static readonly Dictionary<string, double> Limits = new()
     {
         [DeleteAge] = 0,
@@ -28,9 +31,10 @@ internal static class Retention
         ["data_streams.lifecycle.retention.max"] = ForEver,
     };
 
-    /// <param name="present">All current definitions. They are needed because a template inherits retention from its components.</param>
-    /// <param name="future">All definitions after the deployment.</param>
-    /// <returns>A phrase for each value that would retain less data, worded to follow "a deployment would".</returns>
+    /// <summary>Describes how a change to a policy, template or setting would delete data sooner.</summary>
+    /// <param name="present">The cluster's current templates and policies, for looking up inherited retention.</param>
+    /// <param name="future">The templates and policies after the deployment.</param>
+    /// <returns>Phrases such as "let lifecycle policy logs delete indices after 7d".</returns>
     public static IEnumerable<string> Cuts(
         Change change, IReadOnlyDictionary<Id, Definition> present, IReadOnlyDictionary<Id, Definition> future)
     {
@@ -52,7 +56,8 @@ internal static class Retention
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
         if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
 
-        // A newly declared cluster setting counts as a change, because the setting's default value applied before.
+        // Choose between the wordings "set a retention" and "shorten a retention". A cluster setting always gets "shorten", because it had
+        // a default value even before it was declared.
         var isNew = before is null && id.Kind != Kind.Setting;
         return
             from path in Limits.Keys.Append(PolicyName)

@@ -6,7 +6,7 @@ using Quorum.Images.Config;
 
 namespace Quorum.Declarations;
 
-/// <summary>Checks <c>settings.json</c>. Each setting is a definition of its own.</summary>
+/// <summary>Validates each Elasticsearch cluster setting in <c>cluster/settings.json</c>.</summary>
 internal sealed class SettingReview(SourceFile file, Version version)
 {
     private const string Persistent = "persistent.", Allocation = "cluster.routing.allocation";
@@ -88,7 +88,9 @@ internal sealed class SettingReview(SourceFile file, Version version)
         if (isCertain) return Static;
 
         file.Warn(
-            value, $"in Elasticsearch {_known.Version}, {name} {Static.What}", $"if the same is true of your version, {InTheImage}");
+            value,
+            $"{name} {Static.What} in Elasticsearch {_known.Version}, the closest version to yours that Quorum knows",
+            $"if Elastic's reference for your version also lists the setting as static, {InTheImage}");
         return null;
     }
 

@@ -25,7 +25,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     public void Warn(JsonNode at, string problem, Remedy remedy) =>
         findings.Warn(file.Path, LineOf(at), problem, remedy);
 
-    /// <returns>Null when the file is refused.</returns>
+    /// <returns>Null if the file is invalid. The error is added to the findings.</returns>
     public JsonObject? Read()
     {
         var isYaml = Path.GetExtension(file.Path).ToLowerInvariant() is ".yml" or ".yaml";
@@ -46,7 +46,7 @@ internal sealed class SourceFile(TextFile file, Findings findings)
     }
 
     /// <summary>Builds a request body from synonym rules in Solr format, or from a search template.</summary>
-    /// <returns>Null when the file is refused.</returns>
+    /// <returns>Null if the file is invalid. The error is added to the findings.</returns>
     public JsonObject? ReadPlain(Kind kind)
     {
         if (string.IsNullOrWhiteSpace(file.Text))

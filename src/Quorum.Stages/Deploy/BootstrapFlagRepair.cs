@@ -28,15 +28,16 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
         {
             if (await context.Aws.Ssm.FindAsync(Name, cancellation) is not null) return;
 
-            // The SSM parameter "bootstrapped" is created before the first ECS service and deleted after the last. If a service exists, the
-            // parameter has therefore been lost, and must be recreated.
+            // The SSM parameter "bootstrapped" is missing. That is normal before the first deployment and after Destroy, so recreate it
+            // only if the cluster has ECS services.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
             var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)
         {
-            // Ignore the failure, because the running command may be about to repair the connection to the nodes.
+            // Let the user's command continue even though the SSM parameter could not be recreated. If the nodes are unreachable, that
+            // command may be the one that brings them back.
         }
     }
 

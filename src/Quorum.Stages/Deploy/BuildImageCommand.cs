@@ -13,11 +13,10 @@ using Quorum.Verification;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Builds the image, unless the registry already has its tag, which is a hash of the build inputs. The image stays on this machine until
-/// PushToEcr runs.
+/// Builds the image, unless the registry already has its tag, which is a hash of the build inputs. As the first stage of Deploy, this
+/// command also stops a deployment from an outdated checkout, which would undo newer changes.
 /// </summary>
-/// <param name="Confirm">The value of <c>--confirm</c>. Passing the cluster's name allows the run to remove deployed changes that this
-/// checkout lacks.</param>
+/// <param name="Confirm">The value of <c>--confirm</c>. The cluster's name lets such a deployment continue.</param>
 internal sealed record BuildImageCommand(string? Confirm = null) : Command
 {
     /// <summary>
@@ -50,7 +49,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var declarations = guarded.Declarations;
         await AllGuards.RequireAsync(guarded, Before.Build);
 
-        // Report immediately that this deployment reverts deployed commits, while the user can still stop it.
+        // If the checkout lacks commits that are already deployed, print that now, while the user can still cancel the deployment.
         if (guarded.Removals is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
             run.Output.Say($"This deployment {RemovalGuard.GoesBack} {revertNotice}.");
 

@@ -85,9 +85,9 @@ public static class GivenSettings
         var file = ParameterFile.NameOf(settings.Profile);
         if (file == ParameterFile.For(settings.Profile) || !File.Exists(Path.Combine(settings.Root, file))) yield break;
 
-        yield return $"{file} is read only with --profile {settings.Profile}, "
-            + "so runs with and without that option configure the same local cluster differently. "
-            + $"Move its values to {ParameterFile.Common}, or rename it to parameters.NAME.json to define a separate profile";
+        yield return $"{file} is ignored unless you pass --profile {settings.Profile}. "
+            + "A command without --profile changes the same local cluster, but without this file's values. "
+            + $"Move the values to {ParameterFile.Common}, or give the file another profile name, such as parameters.dev.json";
     }
 
     private static string? TextOf(BuildInput input, string name)

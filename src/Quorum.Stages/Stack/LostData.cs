@@ -29,8 +29,9 @@ internal static class LostData
     /// <returns>A description of the lost data. Null if the resource held no data, or is a volume, which is reported separately.</returns>
     private static string? Of(GraphResource gone, string region) => gone.Type switch
     {
-        AwsTypes.Bucket => $"every snapshot in {gone.Text("bucket")} is lost, because the bucket was deleted. "
-            + $"The update creates an empty bucket. To take snapshots again, see {Advice.Docs("stack")}",
+        AwsTypes.Bucket => $"every snapshot in {gone.Text("bucket")} is lost, because the bucket was deleted before this run. "
+            + "ProvisionInfra creates an empty bucket, but new snapshots fail until you register the snapshot repository again. "
+            + $"For the steps, see {Advice.Docs("stack")}",
         AwsTypes.Key => $"the key {gone.Id} is deleted or pending deletion, "
             + "and no other key can decrypt the volumes, snapshots and secrets. "
             + "If the KMS waiting period has not ended, cancel the deletion and then enable the key: "

@@ -56,12 +56,14 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
         if (await FindAsync(plan) is not { } key) return;
 
         throw new StageException(
-            $"Quorum cannot plan, because the key {key.Id} is missing from the stack's state. The key itself and the data are intact.",
+            $"Quorum cannot plan, because the cluster's KMS key {key.Id} is missing from the Pulumi state. "
+                + "The key itself and the data are intact.",
             $"to add the key back to the state, ask an administrator to run {Advice.ProvisionInfra}");
     }
 
-    /// <returns>The KMS key's metadata, or null if the key is deleted or access is denied. Ignoring these errors is safe, because a later
-    /// check refuses any plan that would replace the volumes to use a new key.</returns>
+    /// <returns>The KMS key's metadata, or null if the key is deleted or access is denied.</returns>
+    /// <remarks>After a null, Pulumi still plans to create a new key, which means replacing the encrypted volumes. A later safety check
+    /// refuses that plan.</remarks>
     private async Task<KeyMetadata?> DescribeAsync(string arn)
     {
         try

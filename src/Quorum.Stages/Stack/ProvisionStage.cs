@@ -27,7 +27,10 @@ public sealed class ProvisionStage(
 {
     public const string Name = "ProvisionInfra";
 
-    /// <summary>How many times a run may correct Pulumi's state: once each for the KMS key, the volumes and the tags.</summary>
+    /// <summary>
+    /// The maximum number of rounds of fixing the Pulumi state and previewing again. Each round fixes one of three errors: the state lacks
+    /// the KMS key, lacks an existing volume, or contains tags that others have added.
+    /// </summary>
     private const int KindsOfCorrection = 3;
 
     internal Func<StackClients>? Clients { get; init; }

@@ -6,11 +6,10 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack;
 
 /// <summary>
-/// Runs <c>pulumi refresh</c>, and then cleans up the saved state. The cleanup drops tags that were added outside Quorum and imported
-/// resources that belong to others, because Pulumi would otherwise manage them. If the run is interrupted, a <see cref="RepairNote"/> in
-/// the state lets the next run finish the cleanup.
+/// Runs <c>pulumi refresh</c> without letting Pulumi take over other people's tags or resources. After the refresh, this class removes them
+/// from the Pulumi state; nothing changes in AWS. If the run is interrupted, a <see cref="RepairNote"/> lets the next run finish that
+/// cleanup.
 /// </summary>
-/// <remarks>The constructor records which tag keys the stack itself has set.</remarks>
 internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancellation)
 {
     private readonly RepairNote _note = RepairNote.For(stack.State.Graph);
@@ -18,11 +17,11 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     private ResourceGraph Graph => stack.State.Graph;
 
     /// <summary>
-    /// Imports resources into the Pulumi state and refreshes them, together with any that an earlier run still had to refresh. Also clears
-    /// Pulumi's pending creates.
+    /// Imports existing AWS resources into the Pulumi state, and keeps only those that belong to this cluster. Ownership is checked after
+    /// the import, when a refresh has read each resource's tags. Also clears Pulumi's pending creates.
     /// </summary>
     /// <param name="adopted">The resources to import, each with its id.</param>
-    /// <returns>The resources that were removed from the state again, because they may belong to somebody else.</returns>
+    /// <returns>The resources that failed the ownership check.</returns>
     public async Task<List<GraphResource>> SettleAsync(IReadOnlyList<GraphResource> adopted)
     {
         var imported = Ownership.UnsettledIn(stack.State, stack.Settings.ClusterName).Concat(adopted).Select(resource => resource.Urn);
@@ -62,7 +61,9 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
         foreach (var resource in declared.Resources.IntersectBy(repair.Proved, each => each.Urn)) stack.Log.ReportAdopted(resource);
         foreach (var resource in foreign)
             stack.Log.Report(
-                resource.Name, "is not imported into the stack", $"Quorum cannot confirm that {resource.Id} belongs to this cluster");
+                resource.Name,
+                "is not imported into the stack",
+                $"AWS already has a resource with the required name, {resource.Id}, but it may belong to somebody else");
         return foreign;
     }
 }

@@ -48,8 +48,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
 
         var lines = misfits.Select(each => $"{Environment.NewLine}  {each.Slot}: {each.Misfit}");
         throw new StageException(
-            "The stack update was refused. The Pulumi stack has no volume for the slots below. "
-                + $"The account has volumes with their tags, but Quorum cannot import them:{string.Concat(lines)}",
+            "The stack update was refused. These EBS volumes are tagged as a slot's data volume, "
+                + $"but Quorum cannot import them into the Pulumi stack:{string.Concat(lines)}",
             $"{string.Join('\n', misfits.SelectMany(StepsFor))}\nthen {Advice.Again}\nsee also {Advice.Docs("stack")}");
     }
 
@@ -62,7 +62,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             yield break;
         }
 
-        // Advise a new EBS snapshot if the volume is attached, because a node may have written to the volume since it was restored.
+        // To change a volume's zone or encryption, the user must recreate it from an EBS snapshot. Suggest the snapshot that the volume was
+        // created from, unless the volume is attached and may therefore hold newer data.
         var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
         if (snapshot is null)
             yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "
@@ -71,11 +72,11 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var wanted = misfit.Wanted;
         var key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? $" --kms-key-id {arn}" : "";
         var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
-        yield return $"create a volume for {misfit.Slot} from the snapshot, with the correct zone and key: "
+        yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {misfit.Slot} needs: "
             + $"aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
             + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
             + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
-        yield return "only then untag the wrong volume (if you untag it earlier, the slot gets an empty volume): "
+        yield return "only then untag the original volume (if you untag it earlier, the slot gets an empty volume): "
             + $"{DuplicateVolumes.Untag(volume.VolumeId, settings)}";
     }
 
@@ -97,10 +98,9 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         }
 
         throw new StageException(
-            "The stack update was refused, because using a restored volume could lose data. "
-                + "Quorum cannot confirm that the other nodes have a master and every primary shard. "
-                + $"If a shard has no other copy, the cluster uses the outdated copy on the restored volume. "
-                + $"If you continue, data written after this EBS snapshot may be lost:{lines}",
+            "The stack update was refused, because using a volume that was restored from an EBS snapshot could lose data. "
+                + "Quorum cannot confirm that the rest of the cluster has a master and every primary shard. "
+                + $"A shard with no other copy would lose everything that was written after the snapshot:{lines}",
             $"if the other slots can be recovered, recover them first; to see what they need, run {Advice.Status}\n"
                 + $"to continue with the data from the snapshot: {settings.Consent.Allowing(withoutConsent.Select(each => each.Consent))}");
     }
@@ -127,7 +127,8 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         public string Consent => $"restored-{Wanted.Name}";
 
         /// <summary>
-        /// The reason why the volume cannot be adopted, or null. The provider would replace a volume whose zone or key differs.
+        /// The reason why the EBS volume cannot be imported into the Pulumi stack, or null if it can. Its zone and KMS key must match the
+        /// slot's configuration, or Pulumi would replace it with an empty volume.
         /// </summary>
         public string? Misfit => Volumes switch
         {

@@ -40,8 +40,8 @@ internal sealed record StackClients(IAmazonECS Ecs, IAmazonEC2 Ec2, IAmazonSimpl
 internal sealed record StackAccess(IClock Clock, HttpMessageHandler? Handler, Func<StackClients>? Clients)
 {
     /// <summary>
-    /// True if a stack that is opened read-only reuses the state that this run has already exported. Pulumi is then not started until the
-    /// caller sets the stack's configuration.
+    /// True if read-only callers share one cached export of the Pulumi state for the run. If false, Pulumi exports the state each time the
+    /// stack is opened.
     /// </summary>
     public bool SharesExport { get; init; }
 

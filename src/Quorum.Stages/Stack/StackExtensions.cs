@@ -11,7 +11,10 @@ internal static class StackExtensions
 {
     extension(StageContext context)
     {
-        /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster uses it. Null for a local profile.</summary>
+        /// <summary>
+        /// The checker that verifies that the cluster can work with a VPC, KMS key or AMI that the user supplies. A local cluster has no
+        /// such checker, so the property is then null.
+        /// </summary>
         public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
@@ -27,8 +30,8 @@ internal static class StackExtensions
             stack is null ? Task.CompletedTask : context.Fit!.RequireAsync(stack, progress, cancellation);
 
         /// <summary>
-        /// Returns the provisioning settings for the caller's IAM role. For example, refresh is off for a role that cannot read the
-        /// resources.
+        /// Returns the run's settings, adjusted to what the current IAM role is permitted to do. For example, Pulumi's refresh is turned
+        /// off for the nightly role, which cannot read the stack's AWS resources.
         /// </summary>
         public async Task<QuorumSettings> StackSettingsAsync(CancellationToken cancellation)
         {

@@ -43,17 +43,16 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     }
 
     /// <summary>
-    /// Records that a deployment with an older Quorum release has undone a newer release's changes to the stack. The log then names each
-    /// created or updated resource instead of counting them, to show what this run restores.
+    /// Returns the warning that somebody's deployment with an old Quorum release has reverted the stack. Also makes the current run print
+    /// each resource that it restores, instead of only a count.
     /// </summary>
-    /// <returns>The warning to print.</returns>
     public string NoteRevertByOlderRelease(StackPlan plan)
     {
         _restores = true;
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
         return $"somebody deployed with a release of Quorum before 1.3.0, which reverted the stack "
-            + $"to that release's definition. Bringing the stack up to date changes {resources}. "
-            + $"Whoever used the old release must pull this commit, or run {Advice.To("Update")}";
+            + $"to that release's definition. Deploying your checkout brings it up to date again, and changes {resources}. "
+            + $"Ask that person to update Quorum before they deploy again, with git pull or with {Advice.To("Update")}";
     }
 
     /// <param name="tense">Either "will" or "would".</param>

@@ -31,8 +31,8 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
             "ssm:GetParameter",
             () => new RecordStore(ssm, settings.ParameterPath).ReadAsync(RecordName.Stack, cancellation));
 
-        // It is safe to treat a missing or invalid SSM parameter as empty. Quorum then removes no Pulumi lock automatically, and still
-        // refuses to create a second stack if it finds the cluster's resources in AWS.
+        // Treat a missing or invalid SSM parameter as empty. It only records where the Pulumi state is and which Pulumi commands are
+        // unfinished. Without it, Quorum still detects an existing cluster in AWS, but the user must remove a stale Pulumi lock by hand.
         return RecordStore.Parse<StackRecord>(stored, JsonFormats.Strict) ?? None;
     }
 
@@ -62,12 +62,12 @@ internal sealed record StackHome(string Stack, string Backend)
 }
 
 /// <summary>
-/// A Pulumi command that Quorum has started, recorded so that a later run can recognize a stack lock that the command left behind. The
-/// lock's user, host and time must all match, because host names are not unique.
+/// A record of a Pulumi command that Quorum started. If the command dies and leaves the stack locked, a later run uses this record to
+/// recognize the lock as stale.
 /// </summary>
 /// <param name="Runner">The user, host and id of the Quorum process, and the command's start time.</param>
-/// <param name="Place">Identifies where the process ran; see <see cref="Processes.Place"/>.</param>
-/// <param name="Until">The latest time at which the command can have taken the lock.</param>
+/// <param name="Place">The machine, boot id and PID namespace in which that process id is valid.</param>
+/// <param name="Until">A lock that was created after this time belongs to another command.</param>
 internal sealed record EngineRun(StackLock Runner, string Place, bool HeldClusterLock, DateTimeOffset Until)
 {
     private static readonly TimeSpan LocksWithin = TimeSpan.FromMinutes(1);
@@ -80,9 +80,9 @@ internal sealed record EngineRun(StackLock Runner, string Place, bool HeldCluste
 
     public EngineRun EndedAt(DateTimeOffset end) => end < Until ? this with { Until = end } : this;
 
-    /// <summary>Returns true if this command took Pulumi's stack lock and is no longer running.</summary>
-    /// <param name="holdsClusterLock">True if the caller holds Quorum's separate cluster lock. Any run that held the cluster lock earlier
-    /// must then have stopped.</param>
+    /// <summary>Returns true if a Pulumi lock is stale: the recorded command created it, and has since exited.</summary>
+    /// <param name="holdsClusterLock">True if the current run holds Quorum's own lock on the cluster, which shows that every earlier holder
+    /// has stopped.</param>
     public bool HasAbandoned(StackLock held, bool holdsClusterLock)
     {
         var isOurs = (held.User, held.Host) == (Runner.User, Runner.Host) && held.Since >= Runner.Since - Rounding && held.Since <= Until;

@@ -12,7 +12,10 @@ internal static class StackWords
     /// <summary>Describes what an update is about to do.</summary>
     public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
 
-    /// <summary>Summarizes a stack update. Local and AWS profiles report different fields, which must stay stable for scripts.</summary>
+    /// <summary>
+    /// Builds ProvisionInfra's result: a summary line, and named values such as the number of slots. Do not rename those values, because
+    /// users' scripts may read them.
+    /// </summary>
     /// <param name="local">The embedded AWS's report on its resources, or null for an AWS profile.</param>
     /// <param name="adopted">The URNs of the resources that the run has imported into the stack.</param>
     public static StageOutcome Of(

@@ -151,8 +151,8 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         () => call(new(stack.Clients.S3(), bucket.Text("bucket") ?? bucket.Id!, Settings.AccountId)));
 
     /// <summary>
-    /// Recognizes the name of a data resource that is already deleted, so that the same command can be repeated. Any other unknown name is
-    /// refused as a typo.
+    /// Returns true if a name in <c>Destroy --delete-data</c>, such as <c>es-a1-data</c>, refers to something that is already deleted. Such
+    /// a name is not refused as a typo, so the user can repeat the same Destroy command.
     /// </summary>
     private bool IsDeletedAlready(string name)
     {

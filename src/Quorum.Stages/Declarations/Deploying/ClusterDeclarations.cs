@@ -116,10 +116,11 @@ internal sealed class ClusterDeclarations(StageContext context)
         Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
 
     /// <summary>
-    /// Applies the changes that the running nodes accept, for use when the roll is blocked. The caller must hold the cluster's lock.
+    /// Applies as much of <c>cluster/</c> as possible while the rolling restart is blocked. Changes that need the new image, for example
+    /// for a plugin, are postponed. The caller must hold the cluster's lock.
     /// </summary>
-    /// <returns>Sentences that list the applied changes and the changes that wait for the roll.</returns>
-    /// <exception cref="StageException">A file is invalid for a reason that a roll would not fix. Nothing was applied.</exception>
+    /// <returns>Sentences that list the applied and the postponed changes.</returns>
+    /// <exception cref="StageException">A file would be invalid even with the new image. Nothing was applied.</exception>
     public async Task<IReadOnlyList<string>> ApplyBeforeTheRollAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
@@ -130,9 +131,12 @@ internal sealed class ClusterDeclarations(StageContext context)
         return [.. messages, .. keys.Facts.Select(fact => $"{fact.Key}: {fact.Value}")];
     }
 
-    /// <summary>Applies the folder, and then updates the permissions of all API keys. The caller must hold the cluster's lock.</summary>
-    /// <returns>The roll's outcome, extended with the applied changes.</returns>
-    /// <exception cref="StepFailedException">The folder was not applied, or the keys were not checked.</exception>
+    /// <summary>
+    /// Applies the files in <c>cluster/</c> after a deployment's rolling restart, and then updates each API key to match its login's roles.
+    /// The caller must hold the cluster's lock.
+    /// </summary>
+    /// <returns>The given outcome, with the applied changes added.</returns>
+    /// <exception cref="StepFailedException">One of the two steps failed.</exception>
     public async Task<StageOutcome> ApplyAsync(
         ProvisionedCluster cluster,
         StageOutcome outcome,

@@ -92,7 +92,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException) when (!Directory.Exists(Path.Combine(context.Settings.Root, ClusterFolder.Name)))
         {
-            // Ignore the error: without cluster/, the only work is to remove leftover definitions, which the next run can do.
+            // The repository has no cluster/ folder, so a failed Elasticsearch request need not fail the deployment. At worst, a template
+            // or role whose file was deleted stays in the cluster until a later deployment.
             return outcome;
         }
 
@@ -174,8 +175,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary && !usesKeys)
         {
-            // The API keys cannot be checked right now, for example because the bastion is down. Quorum has issued no API keys for this
-            // cluster, so a warning is enough.
+            // Only warn if the cluster is temporarily unreachable. Neither users.yml nor SSM mentions an API key, so there is probably no
+            // key to update.
             return outcome.Warn(
                 $"the permissions of API keys could not be checked; the next deployment tries again: {unreachable.Message}");
         }

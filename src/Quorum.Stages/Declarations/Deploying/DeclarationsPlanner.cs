@@ -27,9 +27,13 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (content is null) return DeclaredPlan.Empty;
 
         var triedLogins = await LoginProbe.TryAsync(cluster, content, declared, cancellation);
-        List<string> notCompared = triedLogins ? [] : ["not compared: the users' passwords, because this run cannot test the logins"];
+        List<string> notCompared = triedLogins
+            ? []
+            : ["not compared: the users' passwords, because this run cannot read them from SSM or the cluster did not respond"];
         if (content.HidesSynonyms)
-            notCompared.Add("not compared: the synonym sets, because Quorum lacks permission to read them; the next Deploy grants it");
+            notCompared.Add(
+                "not compared: the synonym sets in Elasticsearch may differ from those in cluster/. "
+                + "Quorum's Elasticsearch user cannot read them until the next Deploy updates its role");
 
         var set = ChangesThatFit(content);
         var (refusals, whySkipped) = await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation);
@@ -116,7 +120,10 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
             .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
     }
 
-    /// <summary>Throws if the cluster rejected a definition. A rejection that the deployment may fix is only a warning.</summary>
+    /// <summary>
+    /// Decides whether Elasticsearch's errors about files in <c>cluster/</c> fail the plan. Returns them as warnings if the deployment may
+    /// resolve them all, for example by installing a missing plugin. Otherwise throws.
+    /// </summary>
     private async Task<IEnumerable<Problem>> JudgeRefusalsAsync(
         List<string> refusals, ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
     {
@@ -129,6 +136,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
         return refusals.Select(
             refusal => Problem.Warning(
-                $"the running nodes reject a definition, but may accept it with this deployment's new image or settings: {refusal}"));
+                "the running nodes reject a file, but may accept it with this deployment's new image or settings. "
+                    + $"If they still reject it after the roll, Deploy fails: {refusal}"));
     }
 }

@@ -24,7 +24,8 @@ internal static class DeclarationsSimulation
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            // Skip the simulation instead of failing, so that a person with read-only access still gets a plan.
+            // Elasticsearch's simulate APIs are called as the superuser, whose password a person with read-only access cannot get. Report
+            // the validation as skipped, so that Plan still works for that person.
             return (refusals, error.Message.ReplaceLineEndings(" "));
         }
 

@@ -22,7 +22,8 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
 
     private static readonly string[] OfScripting = ["script", "regex", "database"];
 
-    /// <param name="changed">The definitions that the same run applies.</param>
+    /// <summary>Determines what the deployment changes on the nodes: their version, image, plugins or script settings.</summary>
+    /// <param name="changed">The settings, templates and other items in <c>cluster/</c> that the deployment creates or updates.</param>
     public static async Task<DeploymentForecast> OfAsync(
         StageContext context, bool keepsImage, IEnumerable<Definition> changed, CancellationToken cancellation)
     {
@@ -38,15 +39,16 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
         var series = $"{planned.Major}.{planned.Minor}.";
         var changesVersion = deployed.Any(version => !version.StartsWith(series, StringComparison.Ordinal));
 
-        // Assume that the image may contain plugins, unless it is Elastic's base image without custom build steps. AreAll is true only for
-        // such an unmodified image.
+        // A plugin could add a field type or analyzer that the running nodes reject as unknown. Assume that any customized image may
+        // contain a plugin.
         var source = PlannedImage.ReadSource(context.Settings);
         var dockerfile = Encoding.UTF8.GetString(source.Context.Dockerfile);
         var mayBringPlugins = !source.Attributes.AreAll || Mentions(dockerfile, ["elasticsearch-plugin"]);
         return new(changesVersion, ChangesImage: true, mayBringPlugins, changesScripting);
     }
 
-    /// <param name="refusal">A message that begins with a file and line, followed by "Elasticsearch refuses".</param>
+    /// <summary>Returns true if the deployment may resolve an Elasticsearch error, for example by adding a missing plugin.</summary>
+    /// <param name="refusal">The error, in the form "FILE: Elasticsearch refuses NAME: REASON".</param>
     public bool MayFix(string refusal)
     {
         if (ChangesVersion) return true;

@@ -23,7 +23,10 @@ internal sealed record DriftReport(IReadOnlyList<string> Changes)
         {
             foreach (var warning in Changes.Concat(Unread)) yield return new(StageOutcome.Warning, warning);
             if (!TriedLogins)
-                yield return new("not compared", "the users' passwords with those in SSM, because this run cannot test the logins");
+                yield return new(
+                    "not compared",
+                    "the users' passwords were not checked for manual changes, "
+                        + "because this run has no permission to read them from SSM or the cluster did not respond");
         }
     }
 

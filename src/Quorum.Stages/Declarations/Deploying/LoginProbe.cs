@@ -84,7 +84,7 @@ internal static class LoginProbe
             var hint = account.Target == nameof(Account.Reader)
                 ? $" (if this is intended, set {DeclaredUsers.OwnPasswordField}: true in users.yml)"
                 : "";
-            return $"the password of its Elasticsearch user {published.User} is not the one in SSM{hint}";
+            return $"its password in Elasticsearch (user name {published.User}) no longer matches the original in SSM{hint}";
         }
     }
 }

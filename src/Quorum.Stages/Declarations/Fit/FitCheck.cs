@@ -148,9 +148,8 @@ internal sealed class FitCheck
     }
 
     /// <summary>
-    /// Returns whether to check shard allocation for a component template that appears unused. Such a component may be meant for a built-in
-    /// data stream, which starts in the hot tier. A component that sets no tier therefore needs no further check if its shards fit the hot
-    /// tier.
+    /// Returns false if an unused component template would work in a data stream: it sets no tier, and the hot nodes can hold its shards.
+    /// Quorum reports no allocation problem for such a component, because it may be meant for a built-in data stream.
     /// </summary>
     private bool FitsNoDataStream(NewIndex index)
     {
@@ -184,5 +183,6 @@ internal sealed class FitCheck
     }
 
     private static string OfStored(Misfit misfit) =>
-        $"this policy conflicts with {misfit.In.Id}, which exists in Elasticsearch but has no file in cluster/; {misfit.What}";
+        $"{misfit.In.Id} cannot use this policy: {misfit.What}. "
+            + "The template has no file in cluster/, so any change to it must be made in Elasticsearch";
 }

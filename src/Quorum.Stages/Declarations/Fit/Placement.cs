@@ -29,7 +29,11 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         var required = index[RequiredTier];
         if (required is not null) inTier = [.. inTier.Intersect(cluster.InTier(required.Value))];
         if (inTier.Count == 0)
-            return new(required!.From, $"no node in the index's tier would match {required}", "delete that setting", IsRefused: true);
+            return new(
+                required!.From,
+                $"no node would match both the index's tier preference ({string.Join(',', TiersOf(index))}) and {required}",
+                "delete the require._tier setting",
+                IsRefused: true);
 
         var filters = index.Settings.Where(IsFilter).ToList();
         var filter = AllocationFilter.Of(filters.Select(setting => $"{setting}"));

@@ -26,8 +26,8 @@ internal static class BuiltIns
     ];
 
     /// <summary>
-    /// The names of all definitions that Elasticsearch and Kibana mark with <c>_meta.managed</c>. The flag alone is not enough to identify
-    /// them, because other projects set it too.
+    /// The name patterns of the templates, policies and pipelines that ship with Elasticsearch and Kibana. Quorum checks the name as well
+    /// as the flag <c>_meta.managed</c>, because anybody can set that flag.
     /// </summary>
     public static readonly Vocabulary ManagedNames = new(
         "*@* *-days-default agentless* ai-* apm* behavioral_analytics* data-streams* ecs* elastic* ent-search*",

@@ -98,8 +98,8 @@ internal sealed partial class Cron(string text)
         select $"has the {Fields[field].Name} {_fields[field]}, which Elasticsearch cannot parse";
 
     /// <summary>
-    /// Returns whether Elasticsearch may accept this part of a cron field. In most cases only the first character is checked, because
-    /// Elasticsearch ignores much of what follows a number or a name.
+    /// Returns false if one item of a cron field, such as <c>5</c> in <c>5,20</c>, is certainly invalid. The check is deliberately loose,
+    /// because Elasticsearch's parser ignores many trailing characters.
     /// </summary>
     private bool MayBeRead(int field, string part)
     {

@@ -15,7 +15,10 @@ internal sealed record NameList(Version Version, string[] Lines)
            select Load(resource),
     ];
 
-    /// <summary>Returns how far this list's version is from another version. Callers use the list with the smallest distance.</summary>
+    /// <summary>
+    /// Returns how many minor versions apart this list's Elasticsearch version and the given version are: 8.17 and 8.19 give 2. A major
+    /// version counts as 1000.
+    /// </summary>
     public long DistanceTo(Version other) =>
         Math.Abs((Version.Major - other.Major) * 1000L + Version.Minor - other.Minor);
 

@@ -68,7 +68,10 @@ internal sealed class Vocabulary(params string[] lists)
         return beginnings.Concat(ends).All(pair => pair.First == pair.Second);
     }
 
-    /// <summary>Replaces a pattern's final * with the corresponding part of a name: <c>a.*</c> and <c>b.c</c> give <c>a.c</c>.</summary>
+    /// <summary>
+    /// Builds a "did you mean" suggestion from a wildcard pattern. For example, the pattern <c>logger.*</c> and the misspelled name
+    /// <c>loger.root</c> give <c>logger.root</c>.
+    /// </summary>
     private static string Expand(string pattern, string name)
     {
         var rest = name.Split('.', pattern.Count('.') + 1)[^1];

@@ -4,8 +4,9 @@ using Quorum.Elasticsearch;
 namespace Quorum.Declarations.Simulation;
 
 /// <summary>
-/// Has Elasticsearch validate settings, lifecycle policies and roles, which have no simulate API. This needs write requests, so only Deploy
-/// does it, before the roll, and Plan never does. None of the requests affects how the cluster behaves.
+/// Validates settings, lifecycle policies and roles with harmless test writes, because Elasticsearch cannot simulate them. Policies and
+/// roles are written under a temporary name that nothing uses. Settings are sent in a request that is designed to fail. Deploy runs this
+/// validation before the roll; Plan is read-only and skips it.
 /// </summary>
 internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchClient superuser)
 {
@@ -57,7 +58,8 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
         if (kind == Kind.Role && definition.Account?.OwnRole is { } ownRole) return ownRole.ToJson();
         if (kind != definition.Id.Kind) return null;
 
-        // Omit wait_for_snapshot, because its snapshot policy may not be created until later in this run.
+        // Remove wait_for_snapshot from the test copy of the lifecycle policy. The action refers to a snapshot policy that might not exist
+        // until later in the deployment.
         var body = definition.Body.DeepClone().AsObject();
         (body["policy"]?["phases"]?["delete"]?["actions"] as JsonObject)?.Remove("wait_for_snapshot");
         return body;

@@ -15,9 +15,9 @@ internal static class AllGuards
     [
         Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
 
-        // Keep "history" before "version". If an Elasticsearch upgrade was deployed as a hotfix, an outdated checkout fails both checks,
-        // and the run stops at the first. A CI job that stops at "history" still renews expiring certificates. A job that stops at
-        // "version" does not.
+        // Keep "history" (refuses an outdated checkout) before "version" (refuses a downgrade). A checkout from before an upgrade fails
+        // both, and only the first failure counts. It must be "history", because that failure triggers the fallback in RefusedJob, which
+        // lets a CI job renew expiring certificates without deploying.
         Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
         {
             Consent = "--confirm",
@@ -136,7 +136,9 @@ internal static class AllGuards
         {
             var problem = await guard.Evaluate(run);
             if (problem is not null && run.IsPreview && guard.ProvisionMayRepair && await run.HasSomethingToProvisionAsync())
-                throw new NotCheckedException("it would fail now, but a deployment checks it after ProvisionInfra, which may fix it");
+                throw new NotCheckedException(
+                    "the ECS tasks lack something that they need, but the planned infrastructure changes may provide it; "
+                    + "Deploy runs this check after those changes");
 
             return problem;
         }

@@ -13,7 +13,8 @@ internal enum Before
     Rolling = 8,
 
     /// <summary>
-    /// Just before the first node stops, after Quorum's own users have been granted the permissions that this release needs.
+    /// The check runs just before the roll stops its first node. By then, Deploy has updated the Elasticsearch roles that Quorum itself
+    /// uses, so the check can rely on their permissions.
     /// </summary>
     FirstStop = 16,
 }
@@ -25,7 +26,10 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     /// <summary>The command-line option that overrides this guard, or null if the guard cannot be overridden.</summary>
     public string? Consent { get; init; }
 
-    /// <summary>Evaluates the guard using an earlier plan. Null if the guard needs data from the AWS account.</summary>
+    /// <summary>
+    /// The offline version of this safety check, for <c>Plan --since</c>. It compares the checkout with a saved plan instead of the live
+    /// cluster. This property is null if the check cannot work without AWS.
+    /// </summary>
     public Func<PlannedChange, Problem?>? Since { get; init; }
 
     /// <summary>
@@ -60,7 +64,7 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
         return problem;
     });
 
-    /// <summary>Creates a guard from a check that cannot be split into reading and evaluating, such as Pulumi's preview.</summary>
+    /// <summary>Wraps a function that throws when a deployment is unsafe. The resulting guard returns that error as a problem.</summary>
     public static Guard Of(string name, Before stages, Func<GuardedRun, Task> require) => new(name, stages, async run =>
     {
         try

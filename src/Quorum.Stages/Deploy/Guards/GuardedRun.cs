@@ -27,7 +27,10 @@ internal sealed record GuardedRun(
     /// <summary>The stage that is being checked, or null in a plan, which covers all stages.</summary>
     public Before? Stage { get; init; }
 
-    /// <summary>Compares the checkout's Git history with what is deployed. Null if no stage of the run changes the cluster.</summary>
+    /// <summary>
+    /// The safety check that keeps an outdated checkout from removing changes that others have deployed. Null if the run does not change
+    /// the cluster.
+    /// </summary>
     public RemovalGuard? Removals { get; init; }
 
     public List<KeyValuePair<string, string>> Notes { get; } = [];
@@ -81,7 +84,8 @@ internal sealed record GuardedRun(
     public async Task RequireMoreThanThePlansRoleAsync()
     {
         if (IsPreview && await Context.HasRoleAsync("nightly", Cancellation))
-            throw new NotCheckedException("the plan's read-only IAM role lacks the required permissions");
+            throw new NotCheckedException(
+                "the plan's read-only IAM role lacks the required permissions; this is expected, and Deploy runs these safety checks");
     }
 
     public async Task<bool> HasSomethingToProvisionAsync()

@@ -30,8 +30,8 @@ internal static class HistoryGuards
     public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
     /// <summary>
-    /// Reads who holds the cluster's lock. For a plan, also reads which commands are unfinished. A dry run does not need that list, because
-    /// each of its stages already checks for unfinished commands.
+    /// Reads who holds the cluster's lock. For the Plan command, it also lists the commands that were left unfinished. <c>Deploy
+    /// --dry-run</c> needs no such list, because its stages look for unfinished commands themselves.
     /// </summary>
     public static async Task<OtherWork?> ReadOtherWorkAsync(GuardedRun run)
     {
@@ -40,8 +40,8 @@ internal static class HistoryGuards
     }
 
     /// <summary>
-    /// Refuses if an interrupted command blocks the deployment. A command that is still running causes only a warning, because it will
-    /// probably finish before the deployment starts.
+    /// Predicts, for Plan or a dry run, whether another command would block a later deployment. A running command gives only a warning,
+    /// because it will probably have finished by then. An interrupted command gives an error if it must be completed first.
     /// </summary>
     public static Problem? Judge(OtherWork work) => work.Holder is not null
         ? Problem.Warning($"{work.Holder} holds the cluster's lock, so a deployment must wait, and the cluster may change in the meantime")

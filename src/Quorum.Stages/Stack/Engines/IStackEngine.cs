@@ -54,7 +54,10 @@ internal sealed record StackRepair
     /// </summary>
     public IReadOnlyList<string> Proved { get; init; } = [];
 
-    /// <summary>The remaining repair work to save in the stack for a later run, or null to clear it.</summary>
+    /// <summary>
+    /// The to-do list for repairing the Pulumi state, such as the resources that still need a refresh. It is saved in the state, so that
+    /// the next run can resume an interrupted repair. Null deletes the saved list.
+    /// </summary>
     public RepairNote? Note { get; init; }
 
     /// <summary>The keys of the tags to remove from the state. The tags remain on the AWS resources.</summary>

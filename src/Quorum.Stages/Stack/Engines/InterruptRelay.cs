@@ -10,7 +10,7 @@ namespace Quorum.Stack.Engines;
 /// </summary>
 internal sealed class InterruptRelay : IDisposable
 {
-    // On Windows, Ctrl+C always reaches every process of the console.
+    // The helper shell that forwards SIGINT. Null on Windows, where Ctrl+C reaches the child process without help.
     private readonly Process? _shell = OperatingSystem.IsWindows()
         ? null
         : Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "read -r pid && kill -s INT \"$pid\" 2>/dev/null"])

@@ -85,9 +85,8 @@ internal sealed class PulumiEvents
     }
 
     /// <summary>
-    /// Returns true if a refresh found a new value for one of the resource's configurable properties. The values are read from the outputs,
-    /// because a refresh rewrites some inputs even without drift. Outputs that are not also inputs are ignored, because other resources may
-    /// set them (for example, a role's policies).
+    /// Returns true if a resource was changed outside Pulumi, by comparing its outputs before and after a refresh. Only properties that the
+    /// resource itself configures are compared. For example, a role has not drifted just because another resource attached a policy to it.
     /// </summary>
     private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
     {

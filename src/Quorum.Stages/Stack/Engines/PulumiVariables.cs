@@ -19,7 +19,8 @@ internal static class PulumiVariables
 
     private static readonly string[] HarmfulSwitches =
     [
-        // With this variable, a killed update would leave resources that are not in the state.
+        // PULUMI_SKIP_CHECKPOINTS stops Pulumi from saving its state after each step, so a killed update would lose track of the resources
+        // that it created.
         "PULUMI_SKIP_CHECKPOINTS",
 
         // With this variable, an update would keep changing resources after a step has failed.

@@ -7,12 +7,12 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Engines;
 
 /// <summary>
-/// The work that remains in an unfinished repair of the Pulumi state. It is stored in a stack output, so one <c>pulumi stack import</c>
-/// saves it together with the repaired state. Pulumi's list of pending operations cannot hold it, because an import clears that list.
+/// The to-do list for bringing the Pulumi state back in line with AWS, for example after a failed update. It is stored in the state itself,
+/// as a stack output, so that the next run can resume an interrupted repair.
 /// </summary>
-/// <param name="Creates">The resources whose creation failed, but which AWS may have created anyway.</param>
-/// <param name="Stale">The URNs that must be refreshed before planning.</param>
-/// <param name="OwnTags">The tag keys that were in the state before the repair. Any other key was added outside Quorum.</param>
+/// <param name="Creates">The resources to look for in AWS, which may exist although their creation failed.</param>
+/// <param name="Stale">The URNs to refresh before planning.</param>
+/// <param name="OwnTags">The tag keys to keep in the state. Any other tag that the refresh finds was added outside Quorum.</param>
 internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnlyList<string> Stale, IReadOnlyList<string> OwnTags)
 {
     private const string Output = "quorumRepair";
@@ -26,7 +26,7 @@ internal sealed record RepairNote(IReadOnlyList<GraphResource> Creates, IReadOnl
     /// <summary>Returns the unfinished repair work that is saved in the stack, or an empty note if there is none.</summary>
     public static RepairNote For(ResourceGraph stack) => In(stack) ?? new([], [], [.. StackTags.KeysOf(stack.Resources)]);
 
-    /// <param name="note">The unfinished repair work to save in the stack's outputs, or null to clear it.</param>
+    /// <summary>Stores the to-do list of a Pulumi state repair as JSON in a stack output. A null note deletes that output.</summary>
     public static void Write(JsonObject outputs, RepairNote? note)
     {
         if (note is null) outputs.Remove(Output);

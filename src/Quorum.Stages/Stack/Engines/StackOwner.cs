@@ -35,7 +35,8 @@ internal sealed record StackOwner(string Cluster, string? Account, string? Regio
             .FirstOrDefault();
         if (ClusterOf(witness) is not { } cluster) return null;
 
-        // Fall back to the provider's settings: a pending resource has no ARN, and a bucket's ARN has no account or region.
+        // Read the account and region from the resource's ARN, or else from the settings of its Pulumi AWS provider. A bucket's ARN
+        // contains neither value, and a resource that is still being created has no ARN.
         var provider = resources.Find(each => $"{Text(each, "urn")}::{Text(each, "id")}" == Text(witness, "provider"));
         var account = PartOfArn(witness, AccountInArn) ?? OnlyAccountOf(provider);
         var region = PartOfArn(witness, RegionInArn) ?? Text(provider, "inputs", "region");

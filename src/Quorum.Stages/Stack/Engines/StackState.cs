@@ -23,9 +23,7 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
     public IEnumerable<string> PendingDeletes =>
         Pending.Where(operation => operation.Kind == PendingOperation.Deleting).Select(operation => operation.Resource.Urn);
 
-    /// <summary>
-    /// The resources that may or may not have been created: Pulumi's pending creates, and those that an unfinished repair has saved.
-    /// </summary>
+    /// <summary>The resources that a failed or interrupted update was creating. Each of them may or may not exist in AWS.</summary>
     public IEnumerable<GraphResource> PendingCreates =>
         Pending.Where(operation => operation.Kind == PendingOperation.Creating).Select(operation => operation.Resource)
             .Concat(RepairNote.In(Graph)?.Creates ?? [])

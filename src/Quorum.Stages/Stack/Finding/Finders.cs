@@ -20,8 +20,8 @@ internal delegate Task<Found> Finder(Lookup lookup, GraphResource resource);
 internal static class Finders
 {
     /// <summary>
-    /// The finders that search by name. Anyone could have used the same name, so a match stays in the stack only if <see cref="Ownership"/>
-    /// confirms that it belongs to this cluster.
+    /// The functions that find an AWS resource by its name, keyed by resource type. A matching name does not prove that the resource
+    /// belongs to this cluster, so <see cref="Ownership"/> checks that separately.
     /// </summary>
     public static IReadOnlyDictionary<string, Finder> ByName { get; } = new Dictionary<string, Finder>
     {
@@ -29,8 +29,8 @@ internal static class Finders
         ["aws:lb/loadBalancer:LoadBalancer"] = (lookup, balancer) => lookup.BalancingAsync("LoadBalancer", balancer),
         ["aws:lb/targetGroup:TargetGroup"] = (lookup, targets) => lookup.BalancingAsync("TargetGroup", targets),
 
-        // These ids are computed from the inputs, without querying AWS. If a resource does not exist, the refresh that follows the import
-        // removes it from the state again.
+        // For the types below, the AWS id follows from the resource's declared properties, such as its name, so no search is needed. A
+        // later Pulumi refresh shows whether a resource with that id exists.
         [AwsTypes.Group] = Named("{name}"),
         ["aws:cloudwatch/dashboard:Dashboard"] = Named("{dashboardName}"),
         [AwsTypes.LogGroup] = Named("{name}"),
@@ -58,7 +58,7 @@ internal static class Finders
 
     public static IReadOnlyDictionary<string, Finder> ByType { get; } = new Dictionary<string, Finder>(ByName)
     {
-        // These resources are tagged by the call that creates them.
+        // Find the types below by their tags. AWS creates and tags them in one call, so even an interrupted update leaves them tagged.
         [AwsTypes.Volume] = Tagged("DescribeVolumes", "volumeId"),
         [AddressQuota.Type] = Tagged("DescribeAddresses", "allocationId"),
         ["aws:ec2/internetGateway:InternetGateway"] = Tagged("DescribeInternetGateways", "internetGatewayId"),
@@ -71,7 +71,8 @@ internal static class Finders
         ["aws:ec2/vpcEndpoint:VpcEndpoint"] = Tagged("DescribeVpcEndpoints", "vpcEndpointId"),
         ["aws:ec2/vpcEndpointService:VpcEndpointService"] = Tagged("DescribeVpcEndpointServiceConfigurations", "serviceId"),
 
-        // These resources are tagged after creation, or cannot be listed by tag.
+        // Each type below needs its own lookup, because a search by tag could miss it. Either AWS has no such search, or the update may
+        // have been interrupted between creating and tagging the resource.
         ["aws:ec2/routeTableAssociation:RouteTableAssociation"] = (lookup, association) => lookup.AssociationAsync(association),
         [AwsTypes.Key] = (lookup, key) => lookup.KeyAsync(key),
         ["aws:route53/zone:Zone"] = (lookup, zone) => lookup.ZoneAsync(zone),

@@ -135,7 +135,8 @@ internal sealed class Lookup(
     }
 
     /// <summary>
-    /// Finds the cluster's KMS key by its description, which ends with the cluster name. Other keys cannot be identified this way.
+    /// Finds a KMS key by its description. Returns "unknown" unless the description ends with the cluster's name, because a more general
+    /// description could match somebody else's key.
     /// </summary>
     public async Task<Found> KeyAsync(GraphResource key)
     {

@@ -11,8 +11,11 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     /// <summary>The inputs through which a resource that has no tags refers to its parent resource.</summary>
     private static readonly string[] OwnerInputs = ["bucket", "role", "routeTableId", "targetKeyId", "zoneId"];
 
-    /// <summary>Returns the resources that were imported by name, but cannot be confirmed to belong to this cluster.</summary>
-    /// <param name="declared">The stack before the last refresh, which may have overwritten the declared inputs.</param>
+    /// <summary>
+    /// Returns the resources that Quorum imported into the Pulumi state because their names matched, but that may belong to somebody else.
+    /// The usual proof of ownership is the cluster's tag on the resource or its parent.
+    /// </summary>
+    /// <param name="declared">The state before the last refresh. It shows which resources are supposed to have that tag.</param>
     public static List<GraphResource> UnprovedIn(StackState state, ResourceGraph declared, string cluster)
     {
         var ownership = new Ownership(state.Graph, cluster);
@@ -41,7 +44,8 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
         return found.Text("dashboardName") == cluster || owners.Any(name => HasOwner(name, found));
     }
 
-    // A bucket's policy and settings share the bucket's id. Only the bucket itself has the cluster tag.
+    // Returns true if a resource's parent has this cluster's tag. For example, a bucket policy cannot be tagged, so it belongs to the
+    // cluster if its bucket does.
     private bool HasOwner(string name, GraphResource part) => stack.Resources.Any(resource =>
         resource is { Custom: true }
         && resource.Urn != part.Urn

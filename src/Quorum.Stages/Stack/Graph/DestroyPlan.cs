@@ -47,10 +47,11 @@ public sealed record DestroyPlan(IReadOnlyList<string> Kept, IReadOnlyList<strin
                 new InputProblem(
                     "DeleteData",
                     string.Join('+', named),
-                    $"delete either all of the master nodes' volumes ({string.Join(", ", masters)}), "
-                        + $"or fewer than half of them. With only "
+                    "the data that you keep would be unusable in a later deployment. With only "
                         + $"{string.Join(" and ", left.Select(resource => resource.Name))} left, "
-                        + "the cluster could never elect a master again"),
+                        + "the cluster could never elect a master again. "
+                        + $"Keep more than half of the master nodes' volumes ({string.Join(", ", masters)}), "
+                        + "or delete them all if you no longer need the cluster"),
             ]);
 
         var kept = new HashSet<string>();

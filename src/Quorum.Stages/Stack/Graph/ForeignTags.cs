@@ -15,10 +15,10 @@ internal sealed class ForeignTags(InfraConfig declared, ResourceGraph? stack)
     public bool IsForeign(string pattern) => !_ownKeys.Any(key => TagRules.Covers(pattern, key));
 
     /// <summary>
-    /// Returns the tag keys that the next update ignores. The key of a tag added outside Quorum stays ignored even if the user removes it
-    /// from ignoreTags.
+    /// Returns the tag keys that the next stack update must leave alone: those in the option ignoreTags, and those that others have added
+    /// in AWS. Keys that others added are remembered between updates, so that Quorum does not delete their tags.
     /// </summary>
-    /// <param name="noticed">The foreign tag keys found since the last update.</param>
+    /// <param name="noticed">The keys that others have added since the last update.</param>
     public string[] Ignored(params IEnumerable<string> noticed) =>
         [.. declared.IgnoreTags.Union(IgnoredBefore.Where(IsForeign)).Union(noticed).Order(StringComparer.Ordinal)];
 }

@@ -10,7 +10,7 @@ namespace Quorum.Provisioning.Policies;
 /// <param name="Resource">Logical name of the resource that breaks it.</param>
 public sealed record PolicyFinding(string Policy, string Resource, string Problem)
 {
-    public override string ToString() => $"{Policy}: {Resource}: {Problem}";
+    public override string ToString() => $"resource {Resource} {Problem} (Quorum's rule {Policy})";
 }
 
 /// <summary>A rule over the whole graph, with no account and no network.</summary>
@@ -78,10 +78,13 @@ public static class GraphPolicies
         const string open = "allows inbound traffic from any address";
         return
         [
-            .. Among(graph.OfType(Subnet), each => each.Flag("mapPublicIpOnLaunch") == true, "assigns public addresses to its instances"),
+            .. Among(graph.OfType(Subnet), each => each.Flag("mapPublicIpOnLaunch") == true, "is a subnet that assigns public addresses"),
             .. Among(graph.OfType(Template), GivesPublicAddress, "assigns public addresses to its instances"),
             .. Among(graph.OfType("aws:lb/loadBalancer:LoadBalancer"), each => each.Flag("internal") != true, "faces the internet"),
-            .. Among(graph.OfType("aws:ec2/eip:Eip"), each => !nat.Contains(each.Id), "is a public address that belongs to no NAT gateway"),
+            .. Among(
+                graph.OfType("aws:ec2/eip:Eip"),
+                each => !nat.Contains(each.Id),
+                "is a public IP address, which only the cluster's NAT gateways should have"),
             .. Among(
                 graph.OfType("aws:vpc/securityGroupIngressRule:SecurityGroupIngressRule"),
                 each => World.Contains(each.Text("cidrIpv4")) || World.Contains(each.Text("cidrIpv6")),
@@ -107,7 +110,9 @@ public static class GraphPolicies
             .Select(association => association.Text("subnetId"))
             .ToHashSet();
         return Among(
-            graph.OfType(Group), each => each.Texts(Subnets).Any(open.Contains), "is in a subnet with a route to the internet gateway");
+            graph.OfType(Group),
+            each => each.Texts(Subnets).Any(open.Contains),
+            "is an Auto Scaling group in a public subnet, but should use a private subnet");
     }
 
     // What the machines of a group without a template in the graph are like, nobody knows.
@@ -162,7 +167,7 @@ public static class GraphPolicies
                     && !statement.TryGetProperty("Condition", out _)
                     && resources.Contains("*")
                     && actions.Any(action => action is "iam:*" or "sts:*" or "kms:*" or "s3:*"))
-                    yield return (resource, "allows every action of IAM, STS, KMS or S3 on every resource");
+                    yield return (resource, "is too broad an IAM policy: it allows iam:*, sts:*, kms:* or s3:* on every resource");
             }
         }
     }
@@ -190,11 +195,12 @@ public static class GraphPolicies
         var zones = subnets.ToDictionary(subnet => subnet.Id!, subnet => subnet.Text(Zone));
         var slots = Slots(graph).ToArray();
         foreach (var group in slots.Where(group => group.Texts(Subnets).Count() != 1))
-            yield return (group, "must use exactly one subnet, because its volume is bound to one zone");
+            yield return (group, "is a slot's Auto Scaling group, and must use exactly one subnet, in the zone of the slot's volume");
         var perZone = slots.SelectMany(group => group.Texts(Subnets)).CountBy(subnet => zones.GetValueOrDefault(subnet) ?? "").ToArray();
-        if (perZone.Length is > 0 and < 3) yield return (slots[0], $"the slots span only {perZone.Length} of the required 3 zones");
+        if (perZone.Length is > 0 and < 3)
+            yield return (slots[0], $"belongs to a cluster whose slots span only {perZone.Length} of the required 3 zones");
         else if (slots.GroupBy(NodeGroupOf).FirstOrDefault(IsUneven) is { } uneven)
-            yield return (uneven.First(), "the slots of this node group are not spread evenly over the zones");
+            yield return (uneven.First(), "belongs to a node group whose slots are not spread evenly over the zones");
 
         static string NodeGroupOf(GraphResource slot) => string.Join('-', slot.Tag(Slot)!.Split('-')[..^1]);
 
@@ -225,11 +231,11 @@ public static class GraphPolicies
             if (groups.Count(other => other.Tag(Slot) == slot) > 1)
                 yield return (group, $"shares slot {slot} with another Auto Scaling group");
             if (groups.Count(other => other.TemplateId == group.TemplateId) > 1)
-                yield return (group, "shares its launch template, including the slot's user data, with another Auto Scaling group");
+                yield return (group, "shares its launch template with another Auto Scaling group, so both would boot as the same slot");
             if (volumes[slot].ToArray() is not [var volume])
-                yield return (group, $"has {volumes[slot].Count()} data volumes instead of one");
+                yield return (group, $"is the Auto Scaling group of a slot that has {volumes[slot].Count()} data volumes instead of one");
             else if (group.Texts(Subnets).Any(subnet => zones.GetValueOrDefault(subnet) != volume.Text(Zone)))
-                yield return (group, "launches its instance in a different zone from its volume");
+                yield return (group, "launches its EC2 instance in a different zone from the EBS volume that the instance must attach");
         }
     }
 

@@ -5,8 +5,9 @@ using Quorum.Settings;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Prevents a stack update from changing two properties of a slot's Auto Scaling group: the target groups that the team has attached, and
-/// the use of Spot while the group has an instance. It copies their current values into the configuration that the update applies.
+/// Preserves two live settings of each slot's Auto Scaling group during a stack update. Load balancer attachments that the team has added
+/// are kept. A running Spot instance stays on Spot, because a switch to On-Demand would make Auto Scaling replace it without the safety
+/// checks of a roll.
 /// </summary>
 internal static class KeptGroups
 {
@@ -58,7 +59,8 @@ internal static class KeptGroups
         };
         return settings with { Infra = settings.Infra with { KeptSlots = kept.ToText() } };
 
-        // Also recognize Quorum's target group by name. Releases up to 1.3.0 deleted it from the stack without detaching it.
+        // The target group CLUSTER-es is Quorum's, even if it is no longer in the stack. Releases up to 1.3.0 could delete it but leave its
+        // ARN on the Auto Scaling group, and that stale ARN must not be preserved.
         bool IsOfTheTeam(string arn) => !IsOurs(arn, stack) && !HasName(arn, $"{settings.ClusterName}-es");
     }
 }

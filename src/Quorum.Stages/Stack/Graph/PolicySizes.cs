@@ -44,7 +44,7 @@ internal static partial class PolicySizes
                 var length = together.Sum(resource => Length(resource.Text(kind.Input) ?? "", realLengths));
                 if (length <= kind.Limit) continue;
 
-                var problem = $"would have {length} characters of policy text on AWS, but the limit is {kind.Limit} for {kind.Name}";
+                var problem = $"has too much policy text: {length} characters, but AWS accepts only {kind.Limit} for {kind.Name}";
                 yield return (together.First(), problem);
             }
     }

@@ -32,8 +32,8 @@ internal sealed class ReplacedVolumes(Func<IAmazonEC2> ec2, QuorumSettings setti
     }
 
     /// <summary>
-    /// Returns the volumes that are tagged as no longer used, but are still in the stack. If they stayed there, an update would restore
-    /// their slot tag.
+    /// Returns the volumes that Quorum has taken out of use, but that are still in the Pulumi state. The caller must remove them from the
+    /// state, or the next update would assign them to their slots again.
     /// </summary>
     public async Task<IReadOnlyList<GraphResource>> InAsync(ResourceGraph stack, CancellationToken cancellation)
     {

@@ -32,10 +32,9 @@ internal static class Replacements
             .Any(input => input == "path" || wanted.Input(input) is not null);
 
     /// <summary>
-    /// Returns true if Pulumi would replace a network load balancer, which happens when its subnets change without growing in number.
+    /// Returns true if a change of subnets would make Pulumi replace a network load balancer. Removing or swapping a subnet does;
+    /// increasing the number of subnets does not. The embedded AWS uses this rule to imitate Pulumi.
     /// </summary>
-    /// <remarks>This rule is not part of <see cref="AreForced"/>, because ProvisionInfra avoids the replacement: it detaches the old subnet
-    /// through the AWS API.</remarks>
     public static bool IsBalancerReplaced(GraphResource? present, GraphResource? wanted)
     {
         if (present is null || wanted?.Text("loadBalancerType") != "network") return false;

@@ -26,10 +26,10 @@ public sealed record ResourceGraph(
         catch (JsonException error)
         {
             throw new StageException(
-                $"The saved list of the stack's resources cannot be read: {error.Message}",
-                "if you passed the file with --since, omit that option\n"
-                    + "otherwise undo any change to the settings since the last deployment "
-                    + "(without the list, Quorum cannot stop a change that removes a slot)\n"
+                $"The JSON file that lists the stack's resources cannot be read: {error.Message}",
+                "if you used --since, the file that you passed is invalid: omit that option\n"
+                    + "otherwise rebuild the file: set aside any changes to the settings that you have not deployed yet "
+                    + "(they could remove a slot unchecked), "
                     + $"then delete .nuke/temp/local/<profile>/applied-graph.json and run {Advice.ProvisionInfra}",
                 error);
         }

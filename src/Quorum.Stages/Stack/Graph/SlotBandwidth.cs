@@ -18,8 +18,8 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
     public long Rate => CopyRate.For((long)MiB << 20);
 
     /// <summary>
-    /// The value for <c>node.bandwidth.recovery.*</c>, such as "250mb". Null if it would not make recoveries faster than the default.
-    /// Leaving it unset in that case avoids a needless node restart when the volume's throughput changes.
+    /// The slot's bandwidth as a value for <c>node.bandwidth.recovery.*</c>, such as "250mb". Null if the bandwidth is too low to speed up
+    /// recoveries. The setting is then omitted, because every change to its value costs a node restart.
     /// </summary>
     public string? Setting => Rate > CopyRate.Default ? $"{MiB}mb" : null;
 
@@ -27,12 +27,15 @@ internal sealed record SlotBandwidth(string InstanceType, int VolumeMiB)
     /// <param name="rate">The node's current recovery rate in bytes per second.</param>
     public string Advise(double seconds, long rate)
     {
-        if (rate != Rate) return $"the expected rate for these volumes is {Words.Size(Rate)}/s, so check the setting {CopyRate.Setting}";
+        if (rate != Rate)
+            return $"that is the nodes' configured limit, but these volumes normally get {Words.Size(Rate)}/s, "
+                + $"so check whether somebody has set {CopyRate.Setting}";
 
         var fastest = this with { VolumeMiB = FastestVolumeMiB };
         return fastest.Rate > rate
             ? $"it would take about {Words.Seconds(seconds * rate / fastest.Rate)} "
                 + $"if you first set \"volumeThroughput\": {fastest.MiB} in InfraOptions and deploy"
-            : $"a faster volume would not help, because instance type {InstanceType} is limited to {fastest.MiB} MiB/s";
+            : $"a faster volume would not help, because instance type {InstanceType} is limited to {fastest.MiB} MiB/s, "
+                + "and Elasticsearch leaves part of that bandwidth for clients";
     }
 }

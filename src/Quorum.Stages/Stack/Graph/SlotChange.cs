@@ -12,8 +12,8 @@ public sealed record SlotChange(
     InfraConfig Wanted, IReadOnlyDictionary<string, int> Present, IReadOnlyList<string> Leaving)
 {
     private const string KeepThem =
-        "keep the volumes: do not list them in --allow, and undo any change of zones or of the encryption key "
-            + "(such a change replaces volumes)";
+        "keep the volumes: if you changed the zones or the encryption key, undo that change, because it replaces volumes. "
+            + "If you requested their deletion with --allow, omit that option; it cannot override this check";
 
     private const string Stopped = "The stack update was refused.";
     private const int ShardsNamed = 20;
@@ -103,7 +103,8 @@ public sealed record SlotChange(
 
         bool Survives(ShardCopy copy)
         {
-            // A relocating copy does not count if its destination could be a slot that is being removed.
+            // Do not rely on a relocating copy while any node that will lose its volume is still running. The copy could be moving to that
+            // node, and this check does not look at destinations.
             var counts = running.Count == 0 ? copy.Serves : copy.State == ShardState.Started;
             return counts && !Leaving.Contains(copy.NodeName);
         }
@@ -119,7 +120,7 @@ public sealed record SlotChange(
             .With("--curl-as", "elastic");
         return $"or move the shards away with this request (it overwrites exclude._name, so add any names that are already set): "
             + $"{exclude}\n"
-            + $"then repeat your command once the shards have moved. Afterwards, remove the slots that still exist from exclude._name. "
+            + $"then repeat your command once the shards have moved. Afterwards, set exclude._name back to its previous value. "
             + $"To watch the shards move, run {Advice.To("Curl", "/_cat/shards")}";
     }
 

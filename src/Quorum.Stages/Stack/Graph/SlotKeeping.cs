@@ -12,7 +12,9 @@ namespace Quorum.Provisioning;
 /// <summary>The slots and volumes that the stack no longer has to keep.</summary>
 public sealed record Released
 {
-    /// <summary>The slots that are being removed and no longer hold shards. All their resources except the volumes are deleted.</summary>
+    /// <summary>
+    /// The removed slots that the stack update may now delete, because their shards have moved away. Their volumes are not deleted.
+    /// </summary>
     public IReadOnlyCollection<string> Slots { get; init; } = [];
 
     /// <summary>
@@ -21,8 +23,8 @@ public sealed record Released
     public IReadOnlyCollection<string> Allow { get; init; } = [];
 
     /// <summary>
-    /// True when every slot runs with the node roles that the profile specifies. Until then, a slot whose roles are changing remains a seed
-    /// host or load balancer target if it was one before.
+    /// True once a change of node roles is complete on all slots. Only then may the stack update drop slots from the seed hosts or the load
+    /// balancer because of their new roles.
     /// </summary>
     public bool Settled { get; init; }
 }
@@ -64,7 +66,10 @@ public static class SlotKeeping
         }
     }
 
-    /// <summary>Adds the slots and volumes that must be kept, using only the stack's outputs and without querying EC2.</summary>
+    /// <summary>
+    /// Returns the declared configuration plus the removed slots and volumes that may still hold data, so that a stack update does not
+    /// delete them. This method does not query EC2.
+    /// </summary>
     public static InfraConfig Keep(InfraConfig declared, InfraOutputs present, Released released)
     {
         var undeclared = Undeclared(declared, present, present.Slots).ToList();
@@ -119,8 +124,8 @@ public static class SlotKeeping
         return found.ToLookup(volume => volume.Tags.Value(TaggedInstances.SlotTag));
     }
 
-    // Returns the existing slots that the profile no longer lists, so that the update can keep them. A slot is omitted if its zone no
-    // longer has a subnet, which can happen in an externally managed VPC. DriftGuard then refuses the update, which would delete that slot.
+    // Returns the slots that still exist although they were removed from the profile. The stack must keep them until their shards have
+    // moved away. Slots in a zone that no longer has a subnet cannot be kept, and are not returned; DriftGuard blocks their deletion.
     private static IEnumerable<SlotSpec> Undeclared(InfraConfig declared, InfraOutputs present, IEnumerable<SlotOutputs> slots) =>
         from slot in slots.ExceptBy(declared.Slots.Select(slot => slot.Name), slot => slot.Name)
         join zone in new ZoneExchange(declared, present.Network).Zones.Index() on slot.Zone equals zone.Item

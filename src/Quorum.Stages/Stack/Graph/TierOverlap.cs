@@ -5,8 +5,8 @@ using Quorum.Infra.Config;
 namespace Quorum.Stack.Graph;
 
 /// <summary>
-/// Warns about slots whose generic data role would keep shards from moving to a colder tier. Status and the smoke test omit this warning,
-/// because it concerns the settings in the checkout, not the running cluster.
+/// Warns if the profile combines a warm or colder tier with nodes that have the generic role <c>data</c>. Those nodes belong to every tier,
+/// so ILM has no reason to move aging shards off them.
 /// </summary>
 internal static class TierOverlap
 {

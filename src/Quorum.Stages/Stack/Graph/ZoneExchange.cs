@@ -37,7 +37,10 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
     /// <summary>The zone being replaced: the stack has it, but the profile no longer does. Null if there are none or several.</summary>
     public FormerZone? Former => Undeclared is [var zone] ? new(zone.Letter, zone.HasNat) : null;
 
-    /// <summary>The zones in which slots may remain: the declared zones, followed by the zone that is being replaced.</summary>
+    /// <summary>
+    /// The zones that can have slots. If the profile changes from zones a, b, c to a, b, d, the list is a, b, d, c: the slots in zone c
+    /// must stay until their shards have moved.
+    /// </summary>
     public IReadOnlyList<string> Zones => Former is null ? declared.Zones : [.. declared.Zones, declared.Region + Former.Letter];
 
     private List<StackZone> Undeclared => [.. _placed.Select(each => each.Zone).ExceptBy(declared.ZoneLetters, zone => zone.Letter)];
@@ -62,7 +65,8 @@ internal sealed class ZoneExchange(InfraConfig declared, IReadOnlyList<StackZone
         return isUsual ? null : places;
     }
 
-    /// <exception cref="StageException">Two zones would get the same addresses.</exception>
+    /// <summary>Refuses a stack update that replaces several availability zones at once.</summary>
+    /// <exception cref="StageException">Several removed zones still have subnets. The VPC's CIDR block has room for only one.</exception>
     public void RequireRoom()
     {
         if (Undeclared.Count <= 1) return;

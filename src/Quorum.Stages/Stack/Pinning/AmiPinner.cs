@@ -84,8 +84,8 @@ public sealed class AmiPinner(IAmazonSimpleSystemsManagement ssm, IClock clock)
         {
             throw new StageException(
                 $"AWS refused to read the parameter {name} in {region}: {error.ErrorCode}: {error.Message}",
-                $"grant your role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)} (the stack's deploy and nightly roles get this "
-                    + $"permission when an administrator runs {Advice.ProvisionInfra}), then run {Advice.To("PinAmi")}",
+                $"grant your role ssm:GetParameter on {EcsAmi.ParameterArn(region, arm)}, then run {Advice.To("PinAmi")}\n"
+                    + $"or, if a GitHub workflow got this error, have an administrator update its IAM role with {Advice.ProvisionInfra}",
                 error);
         }
     }

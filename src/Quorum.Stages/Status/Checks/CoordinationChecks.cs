@@ -26,8 +26,8 @@ internal static class CoordinationChecks
                 : seen.Master.Judge(master => Pass($"{master} is the elected master"))),
         new("voters-are-masters",
             "Check that every master slot has joined the cluster with the master role; Elasticsearch then updates the voters. "
-                + "If a voting exclusion blocks a node, and nobody is removing nodes, clear all exclusions "
-                + "(DELETE /_cluster/voting_config_exclusions?wait_for_removal=false)",
+                + "A master that has joined but gets no vote may be excluded from voting. Unless somebody is removing nodes, "
+                + "clear the exclusions (DELETE /_cluster/voting_config_exclusions?wait_for_removal=false)",
             (seen, expected) => seen.Nodes.Judge(nodes =>
                 seen.Coordination.Judge(voting => Voters(nodes, voting.LastCommitted, expected)))),
         new("no-voting-exclusions",
@@ -45,9 +45,8 @@ internal static class CoordinationChecks
                 + $"if the setting remains, somebody else set it, so reset it to null with PUT /_cluster/settings",
             (seen, _) => seen.Settings.Judge(LeftoverSettings)),
         new("no-initial-master-nodes",
-            "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. The setting is left out "
-                + "once the SSM parameter \"bootstrapped\" records that the cluster has formed. "
-                + $"To write that parameter if it is missing, and restart the slot, run {Advice.RollService}",
+            "With cluster.initial_master_nodes set, a node that loses its volume may form a second cluster. "
+                + $"To restart the node without this setting, run {Advice.RollService}",
             (seen, expected) => seen.Nodes.Judge(nodes => InitialMasters(nodes, expected.BootstrappedAt))),
         new("pending-tasks",
             "The elected master is overloaded. List its queue with "
@@ -93,7 +92,8 @@ internal static class CoordinationChecks
         var missing = masters.Except(voters).Select(id => NameOf(id, nodes)).Order(StringComparer.Ordinal).ToList();
         return Of(
             [
-                .. voters.Except(masters).Select(id => $"{NameOf(id, nodes)} votes but is not a master-eligible node of the cluster"),
+                .. voters.Except(masters).Select(id =>
+                    $"node {NameOf(id, nodes)} is still in the voting configuration, but has left the cluster or lost its master role"),
                 // With an even number of master-eligible nodes, Elasticsearch gives one of them no vote, to avoid a tie.
                 .. missing.Count > (masters.Count % 2 == 0 ? 1 : 0)
                     ? [$"{string.Join(", ", missing)} should vote but {(missing.Count == 1 ? "does" : "do")} not"]
@@ -121,7 +121,7 @@ internal static class CoordinationChecks
             [.. with.Except(first).Select(node => $"{node.Name} has cluster.initial_master_nodes {why}")],
             first.Count == 0
                 ? "no node has cluster.initial_master_nodes"
-                : $"cluster.initial_master_nodes remains on {string.Join(", ", first.Select(node => node.Name))} "
-                    + "from the cluster's first start; the next restart removes the setting");
+                : "no action needed: cluster.initial_master_nodes was required for the cluster's first start, "
+                    + $"and is removed from {string.Join(", ", first.Select(node => node.Name))} at the next restart");
     }
 }

@@ -93,8 +93,8 @@ internal static class DataChecks
         string.Join(", ", all.Take(ShardsShown)) + (all.Count > ShardsShown ? $" and {all.Count - ShardsShown} more" : "");
 
     /// <summary>
-    /// Counts the zones that have an active copy of a shard. As in Elasticsearch, a relocating copy counts toward its destination zone,
-    /// because its source zone may already have received another copy.
+    /// Counts the zones that have an active copy of a shard. A relocating copy counts toward its destination zone, as it does in
+    /// Elasticsearch's allocation awareness.
     /// </summary>
     private static int Zones(IEnumerable<ShardCopy> shard, IReadOnlyDictionary<string, string> zones) => shard
         .Where(copy => copy.Serves)

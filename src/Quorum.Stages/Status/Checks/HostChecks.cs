@@ -95,7 +95,7 @@ internal static class HostChecks
     {
         var asked = nodes.Where(node => node.Settings.GetValueOrDefault("bootstrap.memory_lock") == "true").ToList();
         return asked.Count == 0
-            ? Skip("bootstrap.memory_lock is not set, because the slots' user data disables swap instead")
+            ? Skip("bootstrap.memory_lock is not needed, because the EC2 instances disable swap when they boot")
             : Of(
                 [.. asked.Where(node => node.Mlockall != true).Select(node => $"{node.Name} sets memory_lock but could not lock memory")],
                 $"locked on {Words.Count(asked.Count, "node")}");
