@@ -146,7 +146,8 @@ public sealed class Cluster : ComponentResource
         return amis;
     }
 
-    // An unknown instance type counts as x86. A slot that is being removed may still have a type that Quorum no longer supports.
+    // Return false for an unknown instance type instead of failing, so that a slot can still be removed after Quorum has dropped support
+    // for its type.
     private static bool IsArm(string type) => InstanceTypes.Find(type) is { Arm: true };
 
     private Pulumi.Aws.Ecs.Cluster AddEcsCluster()

@@ -76,7 +76,8 @@ internal static class DeployPolicies
 
         yield return Allow("TheTeamsCertificate", "ssm:GetParameter", [config.Arn("ssm", $"parameter{name}")]);
 
-        // A secret's ARN ends with six random characters.
+        // The HTTPS certificate may be stored in Secrets Manager. The wildcard ?????? matches the six random characters that AWS appends to
+        // the ARN of every secret.
         if (name.StartsWith(reference, StringComparison.Ordinal))
             yield return Allow("TheSecretBehindIt", "secretsmanager:GetSecretValue",
                 [config.Arn("secretsmanager", $"secret:{name[reference.Length..]}-??????")]);
@@ -118,8 +119,9 @@ internal static class DeployPolicies
         // or the passwords of the superuser and the deploy user.
         Allow("WhatASmokeTestNeeds", "ssm:GetParameter GetParameters", SmokeTestParameters(config)),
         Allow("APlanLooksUpZonesAddressesAndTheGivenNetwork", LookupsOfAPlan(config), ["*"]),
-        // Plan calls GetParametersByPath to list the versions of secure settings, but must not see their values. With an AWS-managed KMS
-        // key, that call can also decrypt the values, so deny decryption explicitly.
+        // Let the nightly role list Elasticsearch's keystore secrets in SSM, but not decrypt them. Plan can run with this role, and needs
+        // only their version numbers. The Deny must be explicit, because SSM's AWS-managed KMS key lets every role in the account decrypt
+        // through SSM.
         Allow("APlanSeesWhichSecureSettingsChanged", "ssm:GetParametersByPath", [Keystore(config)]),
         DenyDecryptingSecureSettings(config),
         .. When(config.Kibana,

@@ -40,7 +40,8 @@ public sealed class Discovery : Part
         {
             Name = config.DnsZone,
             Comment = $"Slots of the Elasticsearch cluster {config.ClusterName}",
-            // The slots create their own DNS records, which must not block the deletion of the hosted zone.
+            // Delete all DNS records when the hosted zone is deleted. The instances add records that Pulumi does not manage, and Route 53
+            // refuses to delete a zone that still has them.
             ForceDestroy = true,
             Vpcs = new ZoneVpcArgs { VpcId = network.Vpc.Id },
             Tags = Tags(ZoneName),

@@ -92,10 +92,14 @@ internal sealed class ExistingNetwork
         return await HasPrivateNamesAsync(anyAvailable) is true;
     }
 
-    /// <returns>Whether the VPC endpoint has private DNS enabled. Null if no endpoint matches, and true if several match.</returns>
+    /// <summary>
+    /// Returns whether the matching VPC endpoint has private DNS enabled, or null if no endpoint matches. If several match, Pulumi cannot
+    /// read any of them, so this method assumes that private DNS is enabled.
+    /// </summary>
     private static async Task<bool?> HasPrivateNamesAsync(GetVpcEndpointArgs wanted)
     {
-        // The provider can only look up exactly one endpoint. It throws when it finds none or several.
+        // Pulumi's VPC endpoint lookup throws unless exactly one endpoint matches. The error message distinguishes no match from several
+        // matches.
         try
         {
             var endpoint = await GetVpcEndpoint.InvokeAsync(wanted);

@@ -31,7 +31,10 @@ public sealed class GitHubTrust : Part
     /// </summary>
     private const int DeploySessionSeconds = 6 * 3600, DefaultSessionSeconds = 3600;
 
-    /// <summary>The GitHub environment of plan.yml. Any branch can use it, so it is trusted only if the team opts in.</summary>
+    /// <summary>
+    /// The GitHub environment in which pull requests run Plan. Its jobs run unreviewed code, so they may assume the read-only IAM role only
+    /// if the option <c>gitHubPlans</c> is true.
+    /// </summary>
     private const string PlanEnvironment = "plan";
 
     public GitHubTrust(InfraConfig config, Access access, Output<MadeArns> made, Resource parent)
@@ -90,8 +93,8 @@ public sealed class GitHubTrust : Part
         [
             $"environment:{NightlyEnvironment}",
             $"ref:refs/heads/{Config.GitHubBranch}",
-            // The workflow refresh.yml runs in the same GitHub environment as deployments, because it reads the AWS region from there.
-            // Letting that environment assume the read-only role is safe: it can already assume the more powerful deploy role.
+            // Also let jobs in the deployment environment assume this read-only role. The weekly check for updates (refresh.yml) runs in
+            // that environment and uses the role. This is safe, because those jobs can already assume the more powerful deploy role.
             $"environment:{Config.GitHubEnvironment}",
         ];
         if (Config.GitHubPlans) subjects.Add($"environment:{PlanEnvironment}");

@@ -101,8 +101,8 @@ public sealed class Observability : Part
     }
 
     /// <summary>
-    /// Returns the alarms <c>snapshot-late</c> and <c>backup-late</c>, if they apply. Both ignore missing data. A separate alarm,
-    /// <c>snapshot-age</c>, fires if the cluster stops reporting the age of its last snapshot.
+    /// Returns the optional alarms for overdue snapshots. A cluster gets <c>snapshot-late</c> if it takes snapshots more often than
+    /// nightly, and <c>backup-late</c> if it also takes snapshots into a backup bucket.
     /// </summary>
     private IEnumerable<WatchedMetric> SnapshotMetrics()
     {

@@ -133,7 +133,8 @@ public abstract class Part(string type, string name, InfraConfig config, Resourc
             HealthCheckType = "EC2",
             HealthCheckGracePeriod = GracePeriodSeconds,
             DefaultInstanceWarmup = WarmupSeconds,
-            // Do not make Pulumi wait for the instance to start. One delayed instance could otherwise block the entire stack update.
+            // Let Pulumi continue as soon as the Auto Scaling group exists. By default, Pulumi waits for the group's EC2 instance, so one
+            // slow launch would block the entire stack update.
             WaitForCapacityTimeout = "0",
             Tags = [.. groupTags],
         };

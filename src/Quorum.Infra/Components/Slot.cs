@@ -66,7 +66,8 @@ public sealed class Slot : Part
         machine.UpdateDefaultVersion = true;
         machine.Tags = SlotTags($"{Spec.Name}-template");
 
-        // Ignore AMI changes. Otherwise every new AMI that AWS recommends would replace all slots' instances at once.
+        // Keep the launch template's current AMI, unless the user has pinned an AMI or the slot changes its CPU architecture. Otherwise,
+        // each new AMI from AWS would change the template and make the running instance outdated.
         var options = Child;
         var keepsItsImage = !Config.PinsAmiOf(Spec.InstanceType) && !Spec.HasNewProcessor;
         if (keepsItsImage) options.IgnoreChanges.Add("imageId");

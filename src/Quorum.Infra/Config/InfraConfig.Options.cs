@@ -78,7 +78,8 @@ public sealed partial record InfraConfig
     public string KeptSlots { get; init; } = "";
 
     [Option(
-        "set only by Quorum; lists the resources that Pulumi must update because the VPC or the processor architecture changes",
+        "internal, do not set. Pulumi normally ignores changes to the hosted zone's VPC and the bastion's AMI; "
+            + "Quorum lists either resource here when such a change must be applied",
         Example = "dns-zone",
         ByPipeline = true,
         Quiet = true)]
@@ -296,7 +297,7 @@ public sealed partial record InfraConfig
     [Option("the branch whose workflows may assume the nightly smoke test's read-only IAM role", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
-    [Option("lets pull requests run Plan with the nightly smoke test's read-only IAM role; intended for staging")]
+    [Option("lets pull requests run Plan with a read-only IAM role; meant for staging, as unreviewed code can then read the nodes' logs")]
     public bool GitHubPlans { get; init; }
 
     [Option("creates GitHub's OIDC provider; set to `false` if the account already has it")]
@@ -309,8 +310,8 @@ public sealed partial record InfraConfig
     public string StateBackend { get; init; } = "";
 
     [Option(
-        "the provider that encrypts secrets in Pulumi's state; if empty, Pulumi uses its default. "
-            + "The IAM roles for GitHub Actions get access to the KMS key that you specify here",
+        "the KMS key that encrypts secrets in Pulumi's state, as a URL such as `awskms://alias/state`. "
+            + "The IAM roles for GitHub Actions get access to this key. If empty, a state in S3 needs a passphrase",
         Example = "awskms://alias/state")]
     public string SecretsProvider { get; init; } = "";
 }

@@ -134,7 +134,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             KeptSlots.Read(config.KeptSlots) is not null,
             "keptSlots", "(unreadable)",
-            "a value that Quorum has written; do not set this key by hand, but run ./build.sh ProvisionInfra");
+            "the JSON that Quorum generates for this internal key of the Pulumi stack's configuration. "
+                + "To overwrite the damaged value, run ./build.sh ProvisionInfra");
     }
 
     private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
@@ -177,7 +178,7 @@ internal static partial class InfraConfigValidator
         yield return new(
             AreFew(config.RestoreKeys, KeyArn),
             "restoreKeys", string.Join(',', config.RestoreKeys),
-            $"ARNs of up to {MaxRestoreSources} keys that encrypt the buckets of restoreFrom");
+            $"up to {MaxRestoreSources} KMS key ARNs of the form arn:aws:kms:REGION:ACCOUNT:key/ID; an alias is not accepted");
     }
 
     private static IEnumerable<Rule> Backup(InfraConfig config)
@@ -195,8 +196,9 @@ internal static partial class InfraConfigValidator
         yield return new(
             config.RestoreFrom is [] or [{ Length: <= MaxSourceBesideBackup }] && config.RestoreKeys.Count <= 1,
             "restoreFrom", string.Join(',', config.RestoreFrom),
-            $"at most one entry in restoreFrom (up to {MaxSourceBesideBackup} characters) and at most one in restoreKeys. "
-                + "With backupBucket also set, more entries would make the roles' permissions boundary too large for IAM");
+            $"at most one bucket (up to {MaxSourceBesideBackup} characters) while backupBucket is set, "
+                + "because more would exceed IAM's policy size limit. Restore from one bucket at a time. "
+                + "If you list KMS keys in restoreKeys, keep only that bucket's key");
     }
 
     private static IEnumerable<Rule> AlarmTopic(InfraConfig config)
@@ -315,7 +317,7 @@ internal static partial class InfraConfigValidator
             "private IPv4 blocks with no host bits set and no duplicates, e.g. [\"10.7.0.0/16\", \"10.8.0.0/16\"]; or nothing");
 
         var principals = string.Join(',', config.EndpointPrincipals);
-        const string needsBalancer = "a load balancer, which this option requires; set \"loadBalancer\": true in InfraOptions";
+        const string needsBalancer = "this option only on a cluster with a load balancer; set \"loadBalancer\": true in InfraOptions";
         yield return new(clients == "" || config.LoadBalancer, "clientCidrs", clients, needsBalancer);
         yield return new(principals == "" || config.LoadBalancer, "endpointPrincipals", principals, needsBalancer);
     }
@@ -368,8 +370,8 @@ internal static partial class InfraConfigValidator
         yield return new(
             isOneHost,
             "reindexFrom", shown,
-            "one IPv4 address and its port, e.g. 10.7.0.15:9200, because security group rules cannot use host names; "
-                + "omit this option for a source on port 443, since outbound traffic to that port is always allowed");
+            "one IPv4 address and its port, e.g. 10.7.0.15:9200, because security group rules cannot use host names. "
+                + "This option only allows outbound traffic to the remote cluster. Omit it for port 443, which is always open");
     }
 
     private static Rule RunsElasticsearch(string key, string type)

@@ -20,8 +20,8 @@ internal sealed record KeptSlots(
     };
 
     /// <summary>
-    /// Maps each zone letter to the number that selects its subnets' CIDR blocks. Null if each zone's number is simply its position in the
-    /// zoneLetters option.
+    /// Records which of the VPC's four address ranges (0 to 3) each availability zone uses. For example, while zone d replaces zone c, the
+    /// map is a=0, b=1, c=2, d=3. Null if the three zones use ranges 0, 1 and 2, in order.
     /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SortedDictionary<string, int>? Places { get; init; }
@@ -73,8 +73,8 @@ internal sealed record KeptSlots(
     public bool HasGroup(SlotSpec slot) => slot.State != SlotState.Removed || IsInPreviousZone(slot);
 
     /// <summary>
-    /// Returns whether a slot is in the availability zone that the cluster is leaving. An entry without an instance type does not count,
-    /// because it describes a leftover volume rather than a real slot.
+    /// Returns whether a slot is in an availability zone that the cluster is moving out of, such as zone c after the user has changed the
+    /// zones from a, b, c to a, b, d. Returns false if only the volume remains of the slot.
     /// </summary>
     public bool IsInPreviousZone(SlotSpec slot) =>
         FormerZone is { } previous && slot.Zone.EndsWith(previous.Letter, StringComparison.Ordinal) && slot.InstanceType.Length > 0;

@@ -11,7 +11,10 @@ namespace Quorum.Infra.Config;
 /// </summary>
 internal sealed record NodeGroup
 {
-    /// <summary>The two default groups, used when NodeGroups is not set. Their slot names omit the group name.</summary>
+    /// <summary>
+    /// The names of the two built-in node groups. They get short slot names: es-a1 for "data" and es-a0 for "master", compared with
+    /// es-hot-a1 for a custom group "hot".
+    /// </summary>
     public const string Data = "data", Master = "master";
 
     public const int MaxSlots = 120;
@@ -28,8 +31,9 @@ internal sealed record NodeGroup
     public IReadOnlyList<string>? Roles { get; init; }
     [Range(1, MaxSlots / ZoneCount)] public int? PerZone { get; init; }
 
-    /// <summary>The group's total number of slots, spread over the zones in order. For example, 4 is split into 2, 1 and 1.</summary>
+    /// <summary>The number of slots in the group. For example, 4 puts two slots in the first zone and one in each other zone.</summary>
     [Range(1, MaxSlots)] public int? Count { get; init; }
+
     public string? InstanceType { get; init; }
     [Range(MinVolume, MaxVolume)] public int? VolumeSize { get; init; }
     [Range(MinIops, MaxIops)] public int? VolumeIops { get; init; }

@@ -60,9 +60,9 @@ public sealed record SlotSpec(
     internal bool HasNewProcessor { get; init; }
 
     /// <summary>
-    /// Returns the name of a slot's Auto Scaling group, launch template and task family, such as <c>shop-es-a1</c>. Slots of a named node
-    /// group use an underscore: <c>shop_es-hot-a1</c>. No cluster name contains an underscore, so the IAM pattern <c>shop_*</c> matches
-    /// only the cluster "shop".
+    /// Returns the name of a slot's Auto Scaling group, launch template and task family: <c>shop-es-a1</c>, or <c>shop_es-hot-a1</c> in a
+    /// custom node group. Group names vary in length, so IAM policies must match the second form with <c>shop_*</c>. The underscore
+    /// prevents that wildcard from matching another cluster, such as "shop-eu".
     /// </summary>
     public static string AwsName(string cluster, string slot) => $"{cluster}{(NamesItsGroup(slot) ? '_' : '-')}{slot}";
 

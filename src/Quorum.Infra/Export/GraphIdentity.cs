@@ -17,7 +17,8 @@ public static class GraphIdentity
     {
         var text = new StringBuilder().AppendLine(stack);
 
-        // A module's version ID changes whenever its code or its embedded user data scripts change.
+        // Include the build ID (MVID) of each .NET assembly in the hash, so that a change to the code or its embedded scripts invalidates
+        // the cached resource graph.
         IEnumerable<Type> parts = [typeof(InfraProgram), typeof(Deployment), typeof(Pulumi.Aws.Ec2.Vpc)];
         foreach (var part in parts) text.Append(part.Module.ModuleVersionId).AppendLine();
         text.Append(InfraProgram.OfTheBuild?.ManifestModule.ModuleVersionId).AppendLine();

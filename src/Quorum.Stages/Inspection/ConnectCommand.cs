@@ -76,7 +76,8 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         using var forwarded = new ForwardedPort(
             port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
 
-        // The Session Manager tunnel already listens on the user's port, so the local HTTP proxy needs a different port.
+        // Connect offers the user two local ports: the plain tunnel to a node, and an HTTP proxy that adds the credentials. The tunnel has
+        // taken the requested port, so find a free port for the proxy.
         var reach = cluster.Connections.Reach(login);
         using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
 

@@ -10,9 +10,10 @@ namespace Quorum.Inspection;
 internal static class ConnectOptions
 {
     /// <summary>
-    /// Returns the port to open. If no port is specified, returns the default port, or a free port if the default is in use.
+    /// Validates <c>--connect-port</c> and <c>--connect-as</c>, and returns the local port to listen on. Without <c>--connect-port</c>,
+    /// returns the default port, or a free port if the default is in use.
     /// </summary>
-    /// <exception cref="InputException">The port or the account's name is wrong.</exception>
+    /// <exception cref="InputException">One of the two options has an invalid value.</exception>
     public static int ReadPort(string? port, string? account, int usual = TaskDefinitionSpec.HttpPort)
     {
         var number = LocalProxy.FreePort(usual);

@@ -172,14 +172,14 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
         var seen = cluster?.Kibana is { } kibana ? await kibana.Service.ReadAsync(cancellation) : null;
         var version = context.Settings.ElasticsearchVersion;
         if (build.Kibana is null)
-            return seen is null ? null : "stop Kibana and remove its service; its indices and keys are kept";
+            return seen is null ? null : "stop Kibana and remove its service; its indices and encryption keys are kept";
 
         // The role that runs Plan has no permission to read Kibana's ECR repository until Kibana is deployed.
         if (seen?.Runs is not { } runs) return $"start {version} after the roll";
 
         var (_, digest) = await build.Kibana.FindInRegistryAsync(cancellation);
         if (runs.Version != version)
-            return $"after the snapshot and the roll, stop {runs.Version}, then start {version}";
+            return $"after upgrading Elasticsearch, stop Kibana {runs.Version}, then start Kibana {version}";
 
         if (runs.Image.Split('@')[^1] != digest)
             return "after the roll, start a task with the new image, then stop the old task";

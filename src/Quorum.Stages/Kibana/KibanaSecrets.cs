@@ -53,7 +53,8 @@ internal sealed class KibanaSecrets(SecretStore store, SecretNames names, Elasti
     /// <exception cref="StageException">There is no tunnel.</exception>
     public async Task<string> AddTokenAsync(CancellationToken cancellation)
     {
-        // Send a request first, because only then does the client know whether it uses a tunnel or SSM Run Command.
+        // Never create the token through SSM Run Command, whose history would store the secret. The client chooses between Run Command and
+        // a tunnel on its first request, so send a harmless request before checking its choice.
         await superuser!.AuthenticateAsync(cancellation);
         if (superuser.UsesRunCommand)
             throw new StageException(

@@ -102,7 +102,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         if (now.Balancers.Any(Leaves))
             await UpdateAsync(new() { LoadBalancers = [.. now.Balancers.Where(each => !Leaves(each))] }, cancellation);
 
-        await WaitOrStopAsync("Kibana to leave its load balancer", state => !state.Balancers.Any(Leaves), cancellation);
+        await WaitOrStopAsync("ECS to detach Kibana from its old target group", state => !state.Balancers.Any(Leaves), cancellation);
 
         bool Leaves(LoadBalancer membership) => TargetGroupReader.NameOf(membership.TargetGroupArn) == groupName;
     }
@@ -114,7 +114,7 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         if (now.Service is null) return;
         if (!now.HasSubnetsOf(place)) await UpdateAsync(new() { NetworkConfiguration = NetworkOf(place) }, cancellation);
 
-        await WaitOrStopAsync("Kibana to leave the zone that is being replaced", state => state.HasSubnetsOf(place), cancellation);
+        await WaitOrStopAsync("ECS to move Kibana's task to the new subnets", state => state.HasSubnetsOf(place), cancellation);
     }
 
     /// <summary>Restarts a stopped service with its current revision, without waiting for the task.</summary>
@@ -155,7 +155,8 @@ internal sealed class KibanaService(IAmazonECS ecs, string cluster, IClock clock
         var wait = new Wait("ECS to remove Kibana's previous deployment", StopLimit, Pauses, clock);
         if (!await wait.UntilAsync(IsAloneAsync, cancellation))
             throw new StageException(
-                $"ECS did not remove Kibana's previous deployment within {Durations.Text(StopLimit)}.", Advice.Again);
+                $"Kibana was not started, because its service still lists the previous ECS deployment after {Durations.Text(StopLimit)}.",
+                Advice.Again);
 
         await UpdateAsync(new() { DesiredCount = 1 }, cancellation);
 

@@ -13,7 +13,8 @@ namespace Quorum.Kibana;
 /// <param name="Tasks">The service's tasks, including those that have stopped within the hour.</param>
 internal sealed record KibanaState(Service? Service, KibanaTask? Runs, IReadOnlyList<EcsTask> Tasks)
 {
-    public const string Permissions = "the policy deploy-kibana, which is attached when an administrator runs ProvisionInfra";
+    public const string Permissions =
+        "GitHub's deploy role needs the IAM policy deploy-kibana; if it is missing, ask an AWS administrator to run ProvisionInfra";
 
     /// <summary>The tasks that have not stopped yet.</summary>
     public IEnumerable<EcsTask> Left => Tasks.Where(task => task.LastStatus != DesiredStatus.STOPPED.Value);

@@ -32,7 +32,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <summary>The start period of the container's health check, set to the maximum that ECS accepts.</summary>
     private const int HealthStartSeconds = 300;
 
-    /// <summary>After the start period, Kibana may be unavailable for five minutes before ECS replaces it.</summary>
+    /// <summary>ECS replaces Kibana's task after 10 failed health checks in a row, 30 seconds apart: about five minutes.</summary>
     private const int HealthIntervalSeconds = 30, HealthTimeoutSeconds = 10, HealthRetries = 10;
 
     /// <summary>
@@ -45,7 +45,7 @@ internal sealed record KibanaTask(string Image, string Version, string Architect
     /// <inheritdoc cref="KibanaKeystore.Fingerprint"/>
     public string SecretVersions { get; init; } = "";
 
-    /// <summary>The memory size read from an existing task definition. This value is not used to create new task definitions.</summary>
+    /// <summary>The memory of Kibana's deployed task definition. Plan compares it with the configured size to detect a change.</summary>
     public int MemoryGiB { get; private init; }
 
     public string? Url { get; private init; }

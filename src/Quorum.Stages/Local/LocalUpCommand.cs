@@ -101,31 +101,29 @@ internal sealed record LocalUpCommand : Command
         if (given.LocalRuntime != "auto" && health.Runtime != given.LocalRuntime)
         {
             throw new StageException(
-                $"LocalRuntime = {given.LocalRuntime}, "
-                    + $"but the embedded AWS is already running with another runtime. At its start, it chose {health.RuntimeReason}.",
+                $"LocalRuntime = {given.LocalRuntime}, but the local cluster already runs another kind of node. "
+                    + $"When the embedded AWS started, it reported \"{health.RuntimeReason}\".",
                 $"keep this cluster: {Advice.Again.With("--local-runtime", health.Runtime)}\n"
-                    + $"or delete it with all its data, since it cannot move between runtimes: {Advice.Forget}");
+                    + $"or delete it with all its data, since the kind of node cannot be changed: {Advice.Forget}");
         }
 
         if (health is { Runtime: "containers", BaseImage: "" } && engine.Pulls.Count == 0)
         {
             throw new StageException(
-                $"The Docker engine has no Elasticsearch image for this cluster. It needs {string.Join(" or ", given.BaseImages)}.",
+                $"The Docker engine has no Elasticsearch image for this cluster. It needs {given.BaseImage}.",
                 $"docker pull {given.BaseImage}\n"
                     + $"or delete this cluster with all its data ({Advice.Forget}) "
                     + $"and run with --local-runtime simulated");
         }
     }
 
-    /// <summary>
-    /// Fails if the embedded AWS already hosts a cluster with a different name, because it supports only one cluster. Earlier Quorum
-    /// releases allowed a second cluster to be provisioned. In that case the original cluster's name is still accepted, because the stored
-    /// data belongs to the original cluster.
-    /// </summary>
+    /// <summary>Fails if the user tries to add a second cluster to the embedded AWS, which supports only one.</summary>
     private static async Task RequireNoOtherClusterAsync(QuorumSettings here, CancellationToken cancellation)
     {
         if (LocalClusterName.Adopt(here).ClusterName == here.ClusterName) return;
 
+        // Accept the requested name if SSM shows that a cluster has already formed under it. Earlier Quorum releases let a second
+        // cluster overwrite the saved name, although the volumes still hold the first cluster's data.
         using var aws = new AwsClients(here);
         var formedAs = await new SsmRollStore(aws.Ssm, here.ParameterPath).ReadBootstrappedAsync(cancellation);
         if (formedAs is null) LocalClusterName.Require(here);

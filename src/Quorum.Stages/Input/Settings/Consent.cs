@@ -5,8 +5,7 @@ namespace Quorum.Input.Settings;
 
 /// <summary>
 /// The user's approval of risky actions, given with <c>--confirm</c> and <c>--allow</c>. Quorum warns if a parameters file sets these
-/// options, because they would then apply to every run. For compatibility, older safety checks accept an approval from a file. Newer checks
-/// do not.
+/// options, because the approval would then apply to every run.
 /// </summary>
 internal sealed class Consent(QuorumSettings settings)
 {
@@ -28,14 +27,15 @@ internal sealed class Consent(QuorumSettings settings)
             return
                 from consent in given
                 where consent.File is not null
-                select $"{consent.File} sets {consent.Option} for every run. "
+                select $"{consent.File} sets {consent.Option} for every run, which can approve a destructive action by accident. "
                     + "Remove it from the file, and pass it on the command line when you need it";
         }
     }
 
     /// <summary>A warning for each value of <c>--allow</c> that no safety check has needed so far in this run.</summary>
     public IEnumerable<string> Unused => settings.Origin is { } origin
-        ? Names.Except(origin.UsedConsent).Select(name => $"nothing in this run needed --allow {name}. Check its spelling, or leave it out")
+        ? Names.Except(origin.UsedConsent).Select(name =>
+            $"nothing in this run needed --allow {name}: no safety check asked for that approval. Check its spelling, or leave it out")
         : [];
 
     /// <summary>The current command, with <c>--confirm</c> and the cluster's name added.</summary>
@@ -59,7 +59,10 @@ internal sealed class Consent(QuorumSettings settings)
         return true;
     }
 
-    /// <summary>Works like <see cref="Allows"/>, but ignores names that are stored in a parameters file.</summary>
+    /// <summary>
+    /// Returns whether the user passed <c>--allow NAME</c> for this particular run. A value in a parameters file does not count, because it
+    /// would approve the risky action in every future run too.
+    /// </summary>
     public bool AllowsThisRun(string? name) => settings.Origin?.FileOfAllow is null && Allows(name);
 
     /// <summary>

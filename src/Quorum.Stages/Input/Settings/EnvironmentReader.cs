@@ -42,7 +42,7 @@ internal sealed class EnvironmentReader(BuildShape build, InputSources sources, 
         var first = values[0];
         foreach (var other in values.Where(value => value.Text != first.Text))
         {
-            var right = $"two variables set this parameter, and the {first.Place} has a different value; unset one of them";
+            var right = $"the {first.Place} has a different value than the {other.Place}; unset either one";
             problems.Add(parameter.Problem(other.Text, right, other.Place));
         }
 

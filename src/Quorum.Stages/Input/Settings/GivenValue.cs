@@ -7,7 +7,9 @@ namespace Quorum.Settings;
 /// source with lower precedence sets.</param>
 public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> Items, InputPlace Place)
 {
-    /// <summary>The items as one text: names joined by +, pairs by spaces.</summary>
+    /// <summary>
+    /// The value as a single string, such as <c>es-a1+es-a2</c> for a list of names, or <c>a=1 b=2</c> for key=value pairs.
+    /// </summary>
     public string Text => string.Join(Parameter.Kind == ParameterKind.Names ? '+' : ' ', Items);
 
     public bool IsEncrypted => Parameter.IsSecret && Place.IsFile;

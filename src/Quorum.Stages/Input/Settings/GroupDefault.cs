@@ -45,8 +45,8 @@ internal sealed record GroupDefault(string Name, string Key, Func<NodeGroup, Inf
         WithoutEffect(infra, input).Where(IsRefused);
 
     /// <summary>
-    /// Returns a warning for each value in a file or an environment variable that has no effect. This is not an error, because other
-    /// profiles may use the value.
+    /// Returns a warning for each cluster-wide default that no node group uses. For example, VolumeSize in a parameters file has no effect
+    /// if every group sets its own size. This is not an error, because another cluster may share that file.
     /// </summary>
     public static IEnumerable<InputProblem> Warnings(InfraConfig infra, BuildInput input) =>
         from problem in WithoutEffect(infra, input)

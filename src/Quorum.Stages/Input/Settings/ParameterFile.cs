@@ -38,10 +38,10 @@ public sealed record ParameterFile(string Name, string Text)
             if (key == "$schema") return;
             if (build.FindParameter(key) is not { } parameter || (parameter.Name != key && !parameter.OfEngine))
             {
-                problems.Add(new("Key", key, $"not a parameter of this build; {Hint(build, key)}") { Place = place });
+                problems.Add(new("JSON key", key, $"not a parameter of this build; {Hint(build, key)}") { Place = place });
             }
             else if (values.Find(each => each.Parameter == parameter) is { } earlier)
-                problems.Add(new("Key", key, $"is also set on line {earlier.Place.Line}; keep one of them") { Place = place });
+                problems.Add(new("JSON key", key, $"already set on line {earlier.Place.Line}; keep one of them") { Place = place });
             else if (WordsOf(parameter, value) is var words && words.Contains(null))
                 problems.AddRange(Unreadable(parameter, value, place));
             else
@@ -75,12 +75,13 @@ public sealed record ParameterFile(string Name, string Text)
             if (InfraOptions.FormOf(option.Name) is null && InfraOptions.NearestKey(option.Name) is { } near)
                 return [Problem(option.Name, $"is not a known option; did you mean {near}?")];
             if (!InfraOptions.TakesJson(option.Name) || option.Value.ValueKind != JsonValueKind.Object)
-                return [Problem($"{option}", """expected one plain value, or a list such as ["a", "b"]; semicolons are not allowed""")];
+                return [Problem(
+                    $"{{ {option} }}", """expected one plain value, or a list such as ["a", "b"]; semicolons are not allowed""")];
 
             return from member in option.Value.EnumerateObject()
                    where Word(member.Value) is null
                    select Problem(
-                       $"{option.Name}: {member}",
+                       $"{{ \"{option.Name}\": {{ {member} }} }}",
                        $"expected one plain value for {member.Name}, such as a string; to set no value, delete the key {member.Name}");
         }
 

@@ -104,8 +104,8 @@ public sealed record QuorumSettings
     internal bool AreOfKibana => Product == "kibana";
 
     /// <summary>
-    /// A copy of these settings for pinning, building and pushing Kibana's image. The image is built for only one CPU architecture, because
-    /// Kibana runs on Fargate, which can run either amd64 or arm64.
+    /// A copy of these settings for pinning, building and pushing Kibana's image. Even if the Elasticsearch image is multi-platform,
+    /// Kibana's image needs only one platform, because its Fargate task is configured to match the image.
     /// </summary>
     internal QuorumSettings OfKibana => this with
     {
