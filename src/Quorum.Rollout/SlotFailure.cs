@@ -76,7 +76,7 @@ internal static partial class SlotFailure
         var ready = view.Ecs.Slots[slot].ReadyInstance;
         return ready is null || ready == only.Id
             ? $"{only.Id} is running, but is not registered with ECS as ACTIVE with a connected agent"
-            : $"{only.Id} is running, but ECS still lists {ready} as the slot's instance";
+            : $"the new instance {only.Id} is running, but ECS still lists {ready} as the slot's instance";
     }
 
     /// <summary>For a slot whose data path a newer version may have opened.</summary>
@@ -91,15 +91,17 @@ internal static partial class SlotFailure
             : lost is null ? null : $"shard {lost} has no started copy outside {name}";
         return string.Join(
             Environment.NewLine,
-            $"(1) fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; {name} is "
-                + "restarted first, and no other slot is touched until it has rejoined",
-            "(2) roll back, if the new version failed before it opened the data: configure the earlier version again, then run "
-                + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; if the data was opened, the node refuses to start",
+            $"(1) either fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; "
+                + $"{name} is restarted first, and no other slot is touched until it has rejoined",
+            "(2) or try to roll back: configure the earlier version again, then run "
+                + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; "
+                + $"trying is safe, because the node only refuses to start if the new version has opened the data",
             onlyThere is not null
-                ? $"(3) wipe and rebuild is NOT safe now: {onlyThere}"
-                : $"(3) wipe and rebuild the slot, since every shard has a started copy outside {name}: "
+                ? $"(3) wiping the slot's volume is NOT safe now: {onlyThere}"
+                : $"(3) or wipe and rebuild the slot, since every shard has a started copy outside {name}: "
                     + Advice.To("WipeSlot").With("--slot-to-wipe", name),
-            "(4) restore the snapshot taken before the roll, which lacks all later writes: deploy the earlier version as a second cluster "
+            "(4) or restore the snapshot taken before the roll, which lacks all later writes: "
+                + "deploy the earlier version as a second cluster "
                 + $"from a new profile named {second}, then run "
                 + Advice.To("RestoreData").With("--profile", second).With("--restore-from", view.Goal.ClusterName)
                     .With("--restore-snapshot", $"quorum-before-{view.Goal.Slots[slot].Version}"));

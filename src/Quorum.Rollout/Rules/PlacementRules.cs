@@ -46,9 +46,9 @@ internal static class PlacementRules
 
     public static string HowToFree(ConstrainedIndex cramped) => cramped.ResetRequest.Contains(ShrinkPin, StringComparison.Ordinal)
         ? $"check whether an ILM shrink added the setting: GET /{cramped.Index}/_ilm/explain; if a shrink is running, wait for it. "
-            + "If a shrink has failed, note the setting's value, so that you can set it again before you retry the shrink. "
-            + $"When no shrink is running, remove the setting: {cramped.ResetRequest}"
-        : $"wait for any running ILM shrink to finish, and change the setting or reset it: {cramped.ResetRequest}";
+            + "Otherwise, note the setting's value (you need it to retry a failed shrink) "
+            + $"and remove the setting: {cramped.ResetRequest}"
+        : $"change the setting or reset it (if ILM is shrinking the index, let that finish first): {cramped.ResetRequest}";
 
     /// <summary>Finds an index that would permanently lack shard copies after a restart of these slots.</summary>
     public static ConstrainedIndex? Find(RollView view, SlotSet restarting) =>
@@ -93,7 +93,8 @@ internal static class PlacementRules
         var first = shards[0];
         var copies = first.Copies.Length;
 
-        // If the cluster has too few nodes for the copies anyway, no allocation setting is the cause.
+        // Report nothing if the index has more replicas than all data nodes could hold. This check only looks for allocation settings that
+        // leave replicas unassigned.
         if (Places(view, view.Goal.Data, copies) < copies) return null;
 
         if (Places(view, tier, copies) < copies)
@@ -114,8 +115,8 @@ internal static class PlacementRules
 
         ConstrainedIndex Cramped(string setting, SlotSet allowed, IEnumerable<string> names) => new(
             first.Index,
-            $"{setting} allows the index on {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
-                + $"which leaves room for only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")}",
+            $"{setting} restricts the index to {List(view.Goal.NamesOf(allowed), none: "no slot")}, "
+                + $"so only {Places(view, allowed, copies)} of each shard's {Count(copies, "copy", "copies")} can be assigned",
             Reset(first.Index, names));
     }
 
@@ -154,8 +155,8 @@ internal static class PlacementRules
     }
 
     /// <summary>
-    /// Returns the slot's current and planned roles combined. A slot that is changing tier then counts as a member of both tiers, so this
-    /// rule does not block its restart for being in the wrong tier.
+    /// Returns the slot's current and planned node roles combined. For example, a slot that changes from hot to warm counts as both.
+    /// Otherwise its hot shards would seem unable to return after the restart, which could halt the roll.
     /// </summary>
     private static SlotRoles RolesOf(RollView view, int slot) =>
         (view.Goal.Slots[slot].Roles | (view.Cluster.Nodes[slot]?.Roles ?? SlotRoles.None)).Duties();

@@ -16,7 +16,7 @@ internal static class ShardRules
 
     public static Obstacle? KeepsShards(RollView view, SlotSet set)
     {
-        // Skip this rule until a rollback has finished. Halting midway would leave the slots on two different task definition revisions.
+        // Never halt a running rollback here. Otherwise the remaining slots would keep the faulty revision.
         if (view.Record.Direction == RollDirection.Back && !view.Outdated.IsEmpty) return null;
 
         var unfit = view.Unfit & view.Up;
@@ -99,7 +99,7 @@ internal static class ShardRules
         return new(
             $"{what} shard {shard}: {shard.Failure!.Reason}",
             $"if a file or plugin is missing, add it to images/elasticsearch, then run {Advice.Deploy}{orRollBack}\n"
-                + $"otherwise {TryAgain}");
+                + $"if nothing is missing from the image, {TryAgain}");
     }
 
     /// <summary>

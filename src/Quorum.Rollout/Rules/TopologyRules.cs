@@ -45,7 +45,8 @@ internal static class TopologyRules
         return voters < whole
             ? new(
                 $"{name} cannot be stopped yet: the voting configuration has only {voters} of the expected {Count(whole, "voter")}",
-                "wait for Elasticsearch to add the other master-eligible nodes as voters (a voting exclusion prevents this); "
+                "wait for Elasticsearch to add the other master-eligible nodes as voters (if it does not, "
+                    + "look for voting_config_exclusions in GET /_cluster/state/metadata); "
                     + "then run again")
             : null;
     }
@@ -63,7 +64,8 @@ internal static class TopologyRules
         var (masters, zones) = (view.Goal.Masters.Count, view.Goal.Zones.Length);
         return masters >= LeastMasters && zones >= LeastZones ? null : new(
             $"a cluster with only {Count(masters, "master-eligible slot")} in {Count(zones, "zone")} cannot be rolled without an outage",
-            "deploy three zones (ZoneCount = 3), or accept the outage: --skip-rules ha-cluster+voters-under-half");
+            "deploy three zones (ZoneCount = 3), or accept the outage by skipping both rules that prevent it: "
+                + "--skip-rules ha-cluster+voters-under-half");
     }
 
     /// <summary>New and moving indices need a node of their tier, so a tier that several nodes serve keeps one of them.</summary>

@@ -30,8 +30,8 @@ internal static class WorkRules
     }
 
     /// <summary>
-    /// Remembers which running backup the roll is waiting for. Before stopping nodes, the roll waits for this backup only, and may
-    /// interrupt a later one. Otherwise it could wait forever, because backups and regular snapshots can follow each other without a pause.
+    /// Limits the roll's wait for backups (snapshots to the second repository) to the first backup that it sees. Without this limit,
+    /// back-to-back snapshots could delay the roll forever. The roll still waits for snapshots to the main repository.
     /// </summary>
     public static RollMemory NoteBackups(RollMemory memory, ClusterSnapshot cluster)
     {

@@ -143,7 +143,7 @@ public sealed class KnownVersions
         if (refused.Count == 0) return [.. known.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal)];
         var lines = refused.Select(found =>
             $"Elasticsearch {found.Step} is refused: {found.Problem.Text} "
-                + $"(problem name: {found.Problem.Name}; source as of {AsOf}: {found.Problem.Source})");
+                + $"(check {found.Problem.Name}; documented in {found.Problem.Source}, as of {AsOf})");
         var names = refused.Select(found => found.Problem.Name).Distinct(StringComparer.Ordinal);
         var isBadItself = refused[0].Step == target;
         var wayOut = isBadItself ? InsteadOf(to, present) ?? refused[^1].Problem.WayOut : refused[0].Problem.WayOut;

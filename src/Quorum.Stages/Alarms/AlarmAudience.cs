@@ -12,16 +12,16 @@ namespace Quorum.Alarms;
 internal sealed record AlarmAudience(IReadOnlyList<string> Wanted, IReadOnlyList<Subscriber> Subscribers)
 {
     public static Remedy Remedy =>
-        $"To confirm a subscription, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
-        + $"If a configured address is not subscribed, or a configured topic is not notified, run {Advice.ProvisionInfra}";
+        $"If a subscription is unconfirmed, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
+        + $"If a configured topic is not notified, or a configured address is not subscribed, run {Advice.ProvisionInfra}";
 
     public IReadOnlyList<string> Reached => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
 
     public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
 
     /// <summary>
-    /// The configured addresses that receive no alarms. Quorum reports them because a recipient can unsubscribe without anyone else being
-    /// notified.
+    /// A warning for each configured email address that is unsubscribed or unconfirmed, and therefore gets no alarms. These warnings have
+    /// no date, but are listed with the expiry warnings.
     /// </summary>
     public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
 

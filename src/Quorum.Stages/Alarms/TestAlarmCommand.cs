@@ -38,7 +38,7 @@ internal sealed record TestAlarmCommand : Command
 
         var reached = new List<string>();
         var problems = AlarmTopic.Notified(config).Except(topics)
-            .Select(topic => $"the deployed alarms do not notify {topic} yet")
+            .Select(topic => $"the deployed alarms do not notify {topic}, although the profile specifies that topic")
             .ToList();
         var warnings = new List<(string, string)>();
         foreach (var topic in topics)

@@ -40,7 +40,8 @@ internal sealed class Growth
     public double PerDay { get; }
 
     /// <summary>
-    /// True if a deletion freed most of the week's growth in disk usage. The history does not show yet whether such deletions recur.
+    /// True if deleted data offset most of last week's growth in disk usage. If such deletions recur, the disks will fill later than
+    /// forecast.
     /// </summary>
     public bool MayShrinkAgain { get; }
 
@@ -65,8 +66,8 @@ internal sealed class Growth
         if (now >= limit) return 0;
         if (PerDay <= 0) return double.PositiveInfinity;
 
-        // A past peak may include data that has since been deleted for good. Therefore cap the expected peak at the current disk usage plus
-        // its normal fluctuation (maximum minus minimum).
+        // Cap the next expected peak, in case data has just been deleted for good. For example, if 500 GB are in use now and usage varied
+        // by 20 GB on the previous day, expect a peak of at most 520 GB, plus growth.
         double[] before = [.. Cycle(1).Select(hour => hour.Bytes + hour.DaysAgo * PerDay)];
         var highest = before.Length == 0 ? double.PositiveInfinity : now + before.Max() - before.Min();
 
@@ -89,7 +90,8 @@ internal sealed class Growth
         var usual = WithoutSteps(rises);
         var rise = usual.Average();
 
-        // One jump in disk usage produces many outliers. For example, if each hour is compared with the day before, it produces 24.
+        // Check whether disk usage jumps too often for the jumps to be ignored. The limit is multiplied by the cycle's hours, because a
+        // single jump shows up in every hourly comparison with the previous cycle.
         var hasManySteps = rises.Length - usual.Length > MostSteps * _cycle;
         if (hasManySteps) return net >= rise ? net : RiseOfPeaks();
 
@@ -101,8 +103,8 @@ internal sealed class Growth
     {
         var median = Median(rises);
 
-        // With under four days of data, one jump in disk usage can inflate most growth samples, so their median is unreliable. The jump
-        // cannot affect both the first and the last sample, so treat the smaller of the two as normal growth.
+        // In a short history, a one-off bulk import can inflate most of the 24-hour growth figures, and therefore their median. The first
+        // and the last figure cover different days, so take the smaller of those two as normal growth.
         if (_hours.Length < 2 * LeastHours)
         {
             var least = Math.Min(rises[0], rises[^1]);
@@ -160,7 +162,7 @@ internal sealed class Growth
         var median = Median(rises);
         var distances = rises.Select(rise => Math.Abs(rise - median)).OrderDescending().Skip(ignoredOutliers);
 
-        // Add one byte, because the caller divides one result by another. Near zero, rounding errors would dominate that ratio.
+        // The "1 +" keeps the result away from zero, so that the caller can safely divide by it.
         return 1 + distances.Sum() / rises.Length;
     }
 

@@ -61,14 +61,14 @@ internal sealed class RoomReader(QuorumSettings settings, IClock clock, InfraOut
         var present = tier.Disks.Select(disk => disk.Slot.Name);
         string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
 
-        // Find out why some slots have not reported disk usage in bytes. A slot that reports a percentage has an outdated start-up script.
-        // A slot that reports nothing has just joined.
+        // Find the slots with an outdated start-up script. They send their disk usage to CloudWatch only as a percentage, but the forecast
+        // needs bytes.
         var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
         string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
         if (old.Length > 0)
         {
             var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report disk usage in bytes; "
-                + $"after a Deploy, run {Advice.RefreshInstances}";
+                + $"to update the script, deploy and then run {Advice.RefreshInstances}";
             return new(tier, null, why);
         }
 

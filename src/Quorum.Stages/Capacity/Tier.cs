@@ -4,15 +4,15 @@ using Quorum.Provisioning;
 
 namespace Quorum.Capacity;
 
-/// <summary>A group of slots whose disks fill together, because shards move between them.</summary>
-/// <param name="Disks">The disks of the slots that are in the cluster, including slots that are being removed.</param>
-/// <param name="Removed">Slots that previously held the tier's data. Their past usage counts towards the tier's history.</param>
+/// <summary>A data tier, such as hot. Its disks are forecast together, because shards move between them.</summary>
+/// <param name="Disks">The disks of the tier's slots. A slot is listed until its removal is complete.</param>
+/// <param name="Removed">Slots whose removal is complete. Their past disk usage is needed to calculate the growth rate.</param>
 internal sealed record Tier(
     string Name, IReadOnlyList<SlotDisk> Disks, IReadOnlyList<string> Removed, DiskWatermark Low)
 {
     /// <summary>
-    /// The roles that get a forecast. Hot comes first, so that a group with the hot and content roles is called "hot". Frozen is omitted,
-    /// because its disk is a cache.
+    /// The data tier roles whose disk usage is forecast. Frozen is omitted, because its disk is only a cache. Hot is first, so that the
+    /// report labels nodes that are both hot and content as "hot".
     /// </summary>
     private static readonly string[] Roles =
         [.. NodeRole.Tiers.Except([NodeRole.Frozen]).OrderBy(role => role != NodeRole.Hot)];
@@ -57,7 +57,7 @@ internal sealed record Tier(
                     select new SlotDisk(slot, size, size - node.DiskAvailableBytes!.Value);
         var tiers = Roles.Select(role => OfRole(role, infra, disks, low)).OfType<Tier>();
 
-        // Roles that share the same slots are reported as one tier.
+        // If two data tiers, such as hot and content, consist of exactly the same slots, report only the first.
         return [.. tiers.DistinctBy(tier => string.Join(' ', tier.Staying.Select(disk => disk.Slot.Name)))];
     }
 

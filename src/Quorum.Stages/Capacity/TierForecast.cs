@@ -40,7 +40,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
     {
         var count = Growth.KnownHours(hours);
         var known = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
-        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but the last week has {known}");
+        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
@@ -50,14 +50,15 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         var days = DaysUntil(Tier.Limit);
         var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;
 
-        List<string> lines = [$"{Tier.Name}: {Percent(Tier.Used):0} % used{Outlook(days)}"];
+        List<string> lines = [$"{Tier.Name} tier disks: {Percent(Tier.Used):0} % used{Outlook(days)}"];
         if (IsTight(Tier)) lines.Add($"  → {Change(hasGroups, price)}");
         if (daysWithoutAZone <= Year)
         {
             var share = Percent(Tier.LimitWithoutAZone!.Value);
             var when = When(daysWithoutAZone);
             var verb = daysWithoutAZone == 0 ? "are" : "are expected to be";
-            lines.Add($"{Tier.Name}:{when} the disks {verb} too full (over {share:0} %) to rebuild the shards if a zone fails");
+            lines.Add($"{Tier.Name}:{when} the disks {verb} too full to rebuild the shards if a zone fails "
+                + $"(that needs usage below {share:0} %)");
         }
 
         var isUrgent = Within(UrgentDays, Tier.Limit);
@@ -89,7 +90,7 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         if (AdvisedGiB is not { } gib)
         {
             var setting = hasGroups ? "PerZone" : "SlotsPerZone";
-            return $"even the largest volume size is too small: raise {setting}{where}";
+            return $"larger volumes alone would not give enough room, so add nodes: raise {setting}{where}";
         }
 
         var now = group.First().GiB;
@@ -105,8 +106,8 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
         var left = DaysUntil(limit);
         if (left is null || left >= days) return false;
 
-        // If a recent deletion freed most of the week's disk growth, the forecast is unreliable. In that case, return true only if disk
-        // usage is already at the limit.
+        // Always warn about disks that are already too full. Do not warn in advance if much data was deleted recently, because another
+        // deletion may free the space in time.
         return left == 0 || !Growth!.MayShrinkAgain;
     }
 

@@ -19,20 +19,23 @@ internal sealed class CaExtension(SecretStore store, SecretNames names, IClock c
             if (await ExtendAsync(name, cancellation) is { } certificate) published = published.WithNewCopy(certificate);
         }
 
-        // Write the trust bundle last, because a later run uses its expiry date to decide whether the extension is complete.
+        // Update the list of trusted CAs last. If this run is interrupted earlier, the next run still finds the old expiry date in that
+        // list, and renews the CA again.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
     }
 
     /// <summary>Replaces the CA immediately. Nodes and clients trust the new CA only after they restart.</summary>
     public async Task ReplaceAsync(CancellationToken cancellation)
     {
-        // An interrupted CA rotation may have left its new CA in SSM. Extend that CA's validity, because it may have expired too.
+        // A CA rotation that was interrupted long ago may have left an expired CA in SSM. Renew that CA, so that the rotation can still be
+        // resumed.
         await ExtendAsync(names.NextCa, cancellation);
 
         using var created = CertificateAuthority.Create(names.ClusterName, clock.Now);
         var published = await PublishedAsync(cancellation) with { Cluster = created.CertificatePem };
 
-        // Write the key last, because a later run that finds the key assumes that the CA has been published.
+        // Add the new CA to the trusted CAs in SSM before storing its private key. A later run that finds the key assumes that both writes
+        // succeeded.
         await store.WriteAsync(names.TrustedCas, published.ToText(), overwrite: true, cancellation);
         await store.WriteSecretAsync(names.CurrentCa, created.ToPem(), overwrite: true, cancellation);
     }

@@ -101,8 +101,8 @@ internal sealed record CertificateDates(
     public IEnumerable<string> Planned(bool rolls)
     {
         if (IsCaDue)
-            yield return $"extend the CA, which expires on {ExpiringItem.Day(Ca.Ends)}; "
-                + "no node restarts for this, but Kibana restarts if it is deployed";
+            yield return $"extend the CA, which would otherwise expire on {ExpiringItem.Day(Ca.Ends)}; "
+                + "no node restarts for this, only Kibana (if the cluster has Kibana)";
 
         if (AreNodesDue)
             yield return $"renew the nodes' certificates, which expire on {ExpiringItem.Day(NodesEnd)}; the CA stays the same";

@@ -48,10 +48,10 @@ internal static class CertificateExpiries
     private static ExpiringItem CopiesOfTheCa(CertificateDates lives, DateTimeOffset expires)
     {
         var extended = lives.Ca.Ends - CertificateAuthority.CaValidity;
-        var what = $"the CA certificate that applications loaded before {ExpiringItem.Day(extended)}";
+        var what = $"the old CA certificate (replaced on {ExpiringItem.Day(extended)}, but applications may still use it)";
         Remedy remedy =
             $"restart the applications, so that they reload the CA from the SSM parameter ca-certificate, "
-            + $"then run {Advice.Deploy.With("--clients-restarted")}";
+            + $"then clear this warning with {Advice.Deploy.With("--clients-restarted")}";
         return new("ca-copies", what, expires, remedy) { DueFrom = ExpiringItem.LastPart(CertificateDates.Parts, extended, expires) };
     }
 }

@@ -6,8 +6,8 @@ using Quorum.Secrets;
 namespace Quorum.Certificates;
 
 /// <summary>
-/// Renews the certificates in SSM. Each certificate keeps its key and its parameter name, so every task definition revision starts with the
-/// newest certificate and no client needs a new CA. The caller must hold the cluster's lock.
+/// Renews the certificates by overwriting their SSM parameters. A node therefore loads the renewed certificate at its next start, whichever
+/// task definition revision it runs. The caller must hold the cluster's lock.
 /// </summary>
 internal sealed class CertificateRenewal(
     CertificateReader reader, ClusterMaterial material, SecretStore store, SecretNames names, IClock clock)
@@ -46,10 +46,9 @@ internal sealed class CertificateRenewal(
         if (lives?.Refusal() is { } refusal) throw refusal;
     }
 
-    /// <summary>
-    /// Renews the certificates that are due, before a deployment plans its roll. The roll then delivers them to the nodes.
-    /// </summary>
-    /// <param name="clientsRestarted">Whether all applications have reloaded the CA since it was last extended.</param>
+    /// <summary>Renews the certificates in SSM that expire soon. The deployment's roll then delivers them to the nodes.</summary>
+    /// <param name="clientsRestarted">True if the user confirms that all applications have loaded the renewed CA certificate. This clears
+    /// the warning about the old CA certificate.</param>
     public async Task<Renewed> RenewWhatIsDueAsync(bool clientsRestarted, CancellationToken cancellation)
     {
         if (await reader.ReadAsync(cancellation) is not { } lives) return Renewed.Nothing;
@@ -95,7 +94,7 @@ internal sealed class CertificateRenewal(
         }
     }
 
-    /// <summary>Makes all certificates in SSM valid again. No task definition changes, so an interrupted roll can resume.</summary>
+    /// <summary>Reissues the expired certificates in SSM. The task definitions stay the same, so an interrupted roll can resume.</summary>
     public async Task<CertificateDates> RestoreAsync(CertificateDates lives, CancellationToken cancellation) =>
         await RestorePreviousAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
@@ -108,9 +107,8 @@ internal sealed class CertificateRenewal(
     }
 
     /// <summary>
-    /// Renews the node certificates in SSM. If they have expired and the CA's key is missing, a new CA signs them right away, because a
-    /// gradual CA rotation needs valid certificates. The new CA is taken from an unfinished rotation if there is one, because applications
-    /// may already trust that CA.
+    /// Renews the node certificates that are currently in use, and stores them in SSM. Normally the existing CA signs the renewed
+    /// certificates. If that CA's key is lost and the certificates have expired, the cluster switches to another CA at once.
     /// </summary>
     private async Task<CertificateDates> RestorePresentAsync(CertificateDates lives, CancellationToken cancellation)
     {

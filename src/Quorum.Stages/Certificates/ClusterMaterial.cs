@@ -141,8 +141,9 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     }
 
     /// <summary>
-    /// Creates the missing password of the user <c>elastic</c> in SSM, because no task starts without that parameter. An existing cluster
-    /// still expects the old password, so the new one is also stored as a pending change, which <see cref="ClusterUsers"/> applies later.
+    /// Generates a password for the user <c>elastic</c> and stores it in SSM, because no task starts without that parameter. An existing
+    /// cluster does not know this password yet. In that case it is also stored in <c>elastic-password-next</c>, which marks a password
+    /// change as pending.
     /// </summary>
     private async Task<bool> CreateElasticPasswordAsync(TlsState? state, CancellationToken cancellation)
     {

@@ -16,7 +16,7 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
     private DateTimeOffset? _validUntil;
 
     /// <summary>Renews the certificates in SSM if needed, and records when the roll must check them again.</summary>
-    /// <exception cref="RefusedPortException">A slot's certificate has expired.</exception>
+    /// <exception cref="RefusedPortException">A node still uses an expired certificate, so the roll must halt.</exception>
     public async Task FreshenAsync(CancellationToken cancellation)
     {
         var lives = await renewal.FreshenAsync(cancellation);
@@ -31,7 +31,8 @@ internal sealed class ExpiryGuard(IEcsPort ecs, CertificateRenewal renewal, IClo
         ecs.CreateAsync(slot, taskDefinition, cancellation);
 
     /// <summary>
-    /// Stops a slot. To avoid delaying the stop, the certificates are read again only if the previous check is out of date.
+    /// Stops a slot, unless an expired certificate would prevent its node from rejoining. To save time, the check relies on the cached
+    /// expiry date until that date has passed.
     /// </summary>
     public async ValueTask<ServiceWrite> StopAsync(int slot, CancellationToken cancellation)
     {

@@ -42,17 +42,17 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         return HttpsCertificate.Read(source, pem, [.. hosts.OfType<string>()], clock.Now);
     }
 
+    /// <summary>Selects the HTTPS certificate that the nodes get in the next roll.</summary>
     /// <param name="source">The SSM parameter with the team's certificate, or empty to use the certificates that Quorum issues.</param>
-    /// <param name="clientsRestarted">
-    /// Whether the applications have restarted and loaded the new certificate's CA. Until they have, Quorum only adds that CA to the
-    /// trusted CAs in SSM, and the nodes keep their certificate. Quorum does not wait if no application has a login.
-    /// </param>
+    /// <param name="clientsRestarted">True if the applications have reloaded their trusted CAs. If false, and the cluster has known
+    /// applications, a certificate from a different CA is postponed to a later run.</param>
     public async Task<HttpsChange> ApplyAsync(string source, bool clientsRestarted, CancellationToken cancellation)
     {
         var state = TlsState.Parse(await store.ReadAsync(names.TlsState, cancellation) ?? "", names.Path);
         var wanted = await ReadAsync(source, cancellation);
 
-        // Ignore --clients-restarted if this run has only just published the CA: an earlier restart cannot have loaded it.
+        // If the certificate's CA is added to the trusted CAs in SSM only now, no application can have loaded it yet. In that case, ignore
+        // the user's --clients-restarted, which claims that they have.
         if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
 
         var life = wanted is null ? null : CertificateLife.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
@@ -62,7 +62,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
             if (wanted is not null && !await HasCopyAsync(wanted, cancellation))
                 await StoreCopyAsync(wanted, cancellation);
 
-            // Earlier releases did not record the validity period.
+            // Save the certificate's validity dates in SSM if they are missing. Earlier Quorum releases did not save them.
             if (switched != state) await store.WriteAsync(names.TlsState, switched.ToText(), overwrite: true, cancellation);
             return HttpsChange.None;
         }
@@ -97,7 +97,8 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         await store.WriteSecretAsync(names.HttpsKey(id), identity.KeyPem, overwrite: false, cancellation);
     }
 
-    /// <returns>False if the root CA was already published.</returns>
+    /// <summary>Adds a root CA to the SSM parameter from which clients load their trusted CAs.</summary>
+    /// <returns>True if the CA was added, or false if the parameter already contained it.</returns>
     private async Task<bool> TrustAsync(string root, CancellationToken cancellation)
     {
         var present = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));

@@ -114,14 +114,16 @@ internal sealed record RenewCertificatesCommand : Command
 
     private static StageOutcome WithNewCas(StageOutcome outcome, ProvisionedCluster cluster)
     {
-        outcome = outcome.Warn("restart the applications, so that they reload the CA from the SSM parameter ca-certificate");
+        outcome = outcome.Warn("the CA certificate may have changed: restart the applications that use this cluster, "
+            + "so that they reload the CA from the SSM parameter ca-certificate");
         return cluster.Kibana is null ? outcome : outcome.Advising($"to restart Kibana with the new CA, run {Advice.Deploy}");
     }
 
     private StageOutcome NothingExpired(CertificateDates lives)
     {
-        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired; {ValidUntil(lives.NodesEnd)}");
+        var outcome = StageOutcome.Unchanged(Name, $"nothing has expired, so nothing was renewed; {ValidUntil(lives.NodesEnd)}");
         return outcome.Advising(
-            $"to renew the certificates without an outage, wait until {ExpiringItem.Day(lives.NodesDueFrom)} and run {Advice.Deploy}");
+            $"routine renewal is due from {ExpiringItem.Day(lives.NodesDueFrom)}, and needs no outage: "
+                + $"on or after that day, run {Advice.Deploy}");
     }
 }

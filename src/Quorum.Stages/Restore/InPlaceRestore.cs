@@ -59,9 +59,10 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stopped = refusing is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(
-            $"Nothing was changed: the repair would permanently discard everything written after the snapshot to these shards: {shards}. "
-                + "It therefore needs your confirmation.",
-            $"if that data cannot be recovered from any volume{stopped}, confirm the repair: {session.Run.Settings.Consent.Confirming}");
+            $"Nothing was changed: restoring the lost shards {shards} needs your confirmation. "
+                + "It would permanently discard everything written to those shards after the snapshot.",
+            $"if no slot or volume that held those shards can be brought back{stopped}, "
+                + $"confirm the restore: {session.Run.Settings.Consent.Confirming}");
     }
 
     /// <inheritdoc cref="RestoreSession.AdoptRefillsAsync"/>
@@ -148,8 +149,8 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         }
         catch (Exception failure) when (failure is not StageException && !IsRefusal(failure))
         {
-            // Keep the write block if another run has taken over the lock, because that run may rely on it. Errors from unblocking are
-            // ignored so that they do not hide the original failure.
+            // The preparation failed, so try to make the index writable again before rethrowing. Skip this if another Quorum run has taken
+            // over the cluster, because that run may need the index to stay read-only.
             if (session.Run.Context.Lock.LostTo is null)
                 await repair.ReleaseAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;

@@ -230,7 +230,8 @@ internal sealed record RestoreDataCommand(
         await WarnOfAMoveAsync(session, proofs);
         await session.FinishAsync(plans);
         RequireProved(proofs, record);
-        if (record.Undo is not null) run.Output.Say($"The cluster's state from before the restore is kept in snapshot {record.Undo}");
+        if (record.Undo is not null)
+            run.Output.Say($"The global state and feature states from before the restore are kept in snapshot {record.Undo}");
 
         var repaired = inPlace.Results;
         string[] results = proofs.Count == 0 ? [.. repaired] : [.. repaired, RestoreProof.Summary(proofs)];
@@ -242,7 +243,8 @@ internal sealed record RestoreDataCommand(
         return outcome.Advising($"for each application's new address, CA and login: {Advice.FirstApplication}");
     }
 
-    /// <returns>The restore's progress, updated to show that the aliases from this plan's snapshot are restored.</returns>
+    /// <summary>Restores the indices that come from one snapshot, and then their aliases.</summary>
+    /// <returns>The updated progress record, from which an interrupted restore resumes.</returns>
     private static async Task<RestoreRecord> RestoreIndicesAsync(
         RestoreSession session, RestorePlans plans, RestorePlan plan, RestoreRecord record)
     {
@@ -266,8 +268,9 @@ internal sealed record RestoreDataCommand(
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
         if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
 
-        session.Warn($"the snapshot was taken during an unfinished MoveIn, so these indices were restored read-only: {move}. "
-            + $"A later snapshot may hold more of the migrated data. To make the indices writable as they are: "
+        session.Warn($"these indices were restored read-only, because MoveIn was still migrating them when the snapshot was taken: "
+            + $"{move}. A later snapshot may hold more of the migrated data. "
+            + $"To abandon the migration and make the indices writable with the data that they have: "
             + $"{OpenMove.Keeping(move.Indices)}");
     }
 

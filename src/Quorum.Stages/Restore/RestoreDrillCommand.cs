@@ -72,7 +72,8 @@ internal sealed record RestoreDrillCommand(string? DrillIndex) : Command
         if (changed is null) return outcome;
         return outcome.With(
             "Compared",
-            $"the index with its copy from a new snapshot, because the index has changed since snapshot {changed.DiffersFrom}");
+            $"{changed.Index} matches its copy from a new snapshot that the drill took. The existing snapshot "
+                + $"could be restored but not verified, because the index has changed since snapshot {changed.DiffersFrom}");
     }
 
     private static string Describe(RestoreComparison.Result result)

@@ -21,8 +21,8 @@ internal sealed class RestorePlanner(RestoreSession session)
     {
         if (Record is not null && !await RecordAppliesAsync(request, site)) session.DropRecord();
 
-        // A restore is recorded in SSM only after it has deleted the indices that it replaces. If a record exists, do not delete those
-        // indices again, because they may hold newer data by now.
+        // Delete the existing indices only on the first attempt. When a restore resumes, the indices with those names are already the
+        // restored indices, and clients may have written to them.
         var replaced = ReplacedData.None;
         if (request.Replaces && Record is null)
             (replaced, site) = await ReplacedData.ReadAsync(session.Client, request, site, Cancellation);

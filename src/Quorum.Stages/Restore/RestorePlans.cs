@@ -11,7 +11,10 @@ namespace Quorum.Restore;
 internal sealed record RestorePlans(
     IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateOutlook State, long SnapshotsUntil)
 {
-    /// <summary>The first plan, which is the one that restores the feature states.</summary>
+    /// <summary>
+    /// The plan that runs first and restores the feature states. There are further plans only if some indices must come from other
+    /// snapshots.
+    /// </summary>
     public RestorePlan First => All[0];
 
     public ReplacedData Replaced { get; init; } = ReplacedData.None;
@@ -42,9 +45,9 @@ internal sealed record RestorePlans(
 
         throw new StageException(
             $"Nothing was changed: the restore needs confirmation, because it would permanently replace "
-                + $"these parts of the cluster's state: {Words.List(First.Features)}. "
-                + "The cluster is red, so its current state cannot be saved first.",
-            $"if you accept losing what the plan lists as \"gone\", confirm: {consent.Confirming}");
+                + $"these parts of the cluster's state (Elasticsearch's feature states or global state): {Words.List(First.Features)}. "
+                + "The cluster is red, so Quorum cannot take a complete snapshot of the current state first.",
+            $"if you accept losing all changes to those parts since the snapshot, confirm: {consent.Confirming}");
     }
 
     /// <summary>Lists what the restore cannot bring back, so that users who rebuild a cluster know what they must recreate.</summary>

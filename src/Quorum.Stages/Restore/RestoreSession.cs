@@ -124,8 +124,8 @@ internal sealed class RestoreSession
         if (!await Logins.IsIndexUnavailableAsync(Cancellation)) await Logins.RegainAsync(Cancellation);
     }
 
-    /// <param name="changes">True for a real run, false for a dry run. A real run unregisters the source repository at the end, even if an
-    /// earlier, interrupted run registered it.</param>
+    /// <summary>Registers the repository that the restore reads, if it is not the cluster's own. CloseSourceAsync unregisters it.</summary>
+    /// <param name="changes">False for a dry run, which never unregisters a repository that was already registered.</param>
     public async Task OpenSourceAsync(bool changes)
     {
         if (Source is null) return;
@@ -208,7 +208,8 @@ internal sealed class RestoreSession
     private static async Task<RestoreRecord?> ReadRecordsAsync(CommandRun run) =>
         RestoreRecord.Parse(await run.Context.Records.ReadAsync(RecordName.Restore, run.Cancellation));
 
-    /// <returns>The name of the snapshot with the replaced state, or null when no snapshot could be taken.</returns>
+    /// <summary>Takes a snapshot of the cluster before the restore overwrites its global state or feature states.</summary>
+    /// <returns>The snapshot's name, or null if none was taken because the cluster is red.</returns>
     private async Task<string?> SaveReplacedStateAsync()
     {
         var health = await Client.HealthAsync(Cancellation);

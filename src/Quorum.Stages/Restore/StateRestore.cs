@@ -25,8 +25,8 @@ internal sealed class StateRestore(RestoreSession session)
 
     private CancellationToken Cancellation => session.Run.Cancellation;
 
-    /// <summary>Checks in advance that the restore can finish after the state is replaced, and describes what will be lost.</summary>
-    /// <exception cref="StageException">The restore would not be able to finish. Nothing was changed.</exception>
+    /// <summary>Describes what would be lost by restoring Elasticsearch's global state and feature states. Changes nothing.</summary>
+    /// <exception cref="StageException">The restore could not finish, for example because shard allocation is disabled.</exception>
     public async Task<StateOutlook> PreviewAsync(RestorePlan plan)
     {
         var lines = new List<string>();
@@ -40,11 +40,12 @@ internal sealed class StateRestore(RestoreSession session)
         var isKept = session.Record is null ? !isRed : session.Record.Undo is not null;
         var changes = $"all changes to {Words.List(plan.Features)} since the snapshot";
         lines.Add(isKept
-            ? $"  gone    from the cluster: {changes}; a copy is saved first in snapshot quorum-{RestoreSelection.Undo}-…"
-            : $"  gone    permanently: {changes}; they cannot be saved first, because the cluster is red");
+            ? $"  discard {changes}; the current state will be saved in snapshot quorum-{RestoreSelection.Undo}-…"
+            : $"  discard {changes}, permanently: no snapshot can save them first, because the cluster is red");
 
         if (!plan.Request.IsWholeCluster && plan.Features.Intersect([RestoreRequest.GlobalState, RestoreRequest.Security]).Any())
-            lines.Add("  first   stop each shipper whose pipeline or permissions are newer than the snapshot, or it will drop log lines");
+            lines.Add("  note    before you restore, stop each log shipper (such as Filebeat) that was set up after the snapshot. "
+                + "The restore can remove its ingest pipeline or permissions, and the shipper would then drop log lines");
         if (LacksKibanasKeys(plan)) lines.Add($"  note    {KibanasKeys}");
         return new(lines, NeedsConfirm: !isKept && session.Record is null);
     }
@@ -87,10 +88,11 @@ internal sealed class StateRestore(RestoreSession session)
 
     private string KibanasKeys =>
         "Kibana can read the restored connectors, rules and reports only with the encryption keys "
-        + "of the cluster that took the snapshot. "
-        + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key to {session.Cluster.Infra.ParameterPath}/, "
+        + "of the other cluster, which took the snapshot. "
+        + $"Copy that cluster's SSM parameters {KibanaComponent.Name}/*-key "
+        + $"to the same names under {session.Cluster.Infra.ParameterPath}/, "
         + "unless you have already done so. "
-        + "If the keys are lost, enter the connectors' secrets again, and switch each rule off and on";
+        + "If the keys are lost, enter the connectors' secrets again, and switch each rule off and on to give it a new API key";
 
     private bool LacksKibanasKeys(RestorePlan plan) =>
         !session.IsFromOwnRepository && plan.Features.Contains(KibanaFeature);
@@ -163,8 +165,9 @@ internal sealed class StateRestore(RestoreSession session)
         catch (StageException unusable)
         {
             session.Warn(
-                $"{unusable.Message} The restore may have replaced this repository's snapshot policies, "
-                    + $"and Quorum could not set them again. When the repository works, run {Advice.Snapshot}");
+                $"{unusable.Message} Quorum therefore could not reapply this repository's snapshot policies, "
+                    + $"which the restored global state may have overwritten. "
+                    + $"When the repository works, reapply them with {Advice.Snapshot}");
         }
     }
 

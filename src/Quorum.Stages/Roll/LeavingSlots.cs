@@ -57,7 +57,10 @@ internal sealed class LeavingSlots(StageContext context)
         return await SettingsAsync(present, released, cancellation);
     }
 
-    /// <summary>Works like KeepAsync, but does not query AWS. A dry run uses this method while the embedded AWS is down.</summary>
+    /// <summary>
+    /// Returns the profile's settings plus the slots that are still being removed, without querying AWS. A dry run uses this method while
+    /// the embedded AWS is down.
+    /// </summary>
     public Task<QuorumSettings> KeepOfflineAsync(InfraOutputs? present, CancellationToken _)
     {
         if (present is null) return Task.FromResult(context.Settings);
@@ -106,8 +109,8 @@ internal sealed class LeavingSlots(StageContext context)
     }
 
     /// <summary>
-    /// Returns true if the profile removes a slot or changes its roles, and the Pulumi stack does not show that change yet. A change that
-    /// is already in progress is left for RollService to check, because the check may need stopped nodes to be started first.
+    /// Returns true if this deployment would begin to remove a slot or to change its node roles. Returns false if an earlier deployment has
+    /// already recorded that change in the Pulumi stack.
     /// </summary>
     private bool RemovesSlotOrChangesRoles(InfraOutputs present)
     {
@@ -122,8 +125,8 @@ internal sealed class LeavingSlots(StageContext context)
         var settings = context.Settings;
         var infra = await SlotKeeping.KeepAsync(settings.Infra, present, context.Aws.Ec2, released, cancellation);
 
-        // After a failed stack update, a slot that is missing from the stack's outputs may still have an Auto Scaling group. Allow Pulumi
-        // to delete that group if the slot runs no node.
+        // A failed stack update may have left behind the Auto Scaling group of a removed slot. Quorum normally refuses to delete a slot's
+        // group, so allow it here, provided that no removed slot still runs a node.
         var idle = present.KeptVolumes.Select(slot => slot.Name).ToList();
         if (idle.Count > 0 && await AnyRunsAsync(idle, cancellation)) idle = [];
 

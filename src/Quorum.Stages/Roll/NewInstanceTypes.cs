@@ -28,7 +28,8 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     }
 
     /// <summary>
-    /// Filters out the slots whose instance type is about to change, because their current task may not fit the new type.
+    /// Returns the Spot slots that can move to On-Demand now: those whose instance type is unchanged in the profile. Any other slot would
+    /// get an instance of the new type, which may be too small for its current task.
     /// </summary>
     public async Task<List<SpotSlot>> KeepingTheirTypeAsync(List<SpotSlot> slots, CancellationToken cancellation)
     {
@@ -45,9 +46,9 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
         select $"move {string.Join(", ", same)} to {same.Key} instances, with their volumes";
 
     /// <summary>
-    /// Returns true if a deployment that changes instance types needs only one roll. That is the case if only the types change, or if a
-    /// slot is down and may need more memory to start. Otherwise, the instances are replaced in a second roll, so that a faulty image can
-    /// be rolled back before any instance changes.
+    /// Returns true if new task definitions and new instance types can be deployed in the same roll. Normally the task definitions are
+    /// rolled out first, so that a faulty image is found before any instance is replaced. That precaution is skipped if only the types
+    /// change, or if a slot is down and may need the larger instance to start.
     /// </summary>
     public async Task<bool> CanBeSingleRollAsync(IReadOnlyList<SlotSpec> slots, PushedImage image, CancellationToken cancellation)
     {

@@ -43,7 +43,7 @@ internal sealed class OwnUsers(ProvisionedCluster cluster, IProgress<StageProgre
         }
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
-            // The roll decides what to do with a cluster that does not respond.
+            // Postpone the update of the users instead of failing. The roll checks for itself whether the cluster is reachable.
             progress.Report(new("users", "postponed", Detail: unreachable.Message));
         }
     }

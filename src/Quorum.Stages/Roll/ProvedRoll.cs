@@ -192,7 +192,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         }
         catch (Exception failure) when (failure is not OperationCanceledException)
         {
-            // Only report this error, so that it does not hide why the roll failed.
+            // Print this error instead of throwing it. An exception would hide why the roll failed.
             progress.Report(new("snapshots", "not checked for missing shards", Detail: failure.Message));
         }
     }
@@ -207,8 +207,8 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
     }
 
     /// <summary>
-    /// Builds the error for a halted roll. If the diagnosis that Status uses finds a problem that a retry cannot fix, the error gives the
-    /// advice for that problem instead of the roll's own advice.
+    /// Builds the error for a halted roll. It first checks the cluster for a root cause that a retry cannot fix, such as a damaged volume.
+    /// If there is one, the error explains how to fix that cause.
     /// </summary>
     private async Task<RollEndedException> HaltAsync(RollReport halted, RollHistory history, CancellationToken cancellation)
     {

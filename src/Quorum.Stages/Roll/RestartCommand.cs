@@ -45,7 +45,8 @@ internal sealed record RestartCommand(string? SlotToRestart = null) : Command
         var slots = SlotToRestart is null ? all.All : NamedSlots.In(all, nameof(SlotToRestart), SlotToRestart);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        // The start time identifies this restart, so that a resumed run can recognize the slots that are already done.
+        // Use the time of the command's first run as the restart's ID. Each restarted slot has this ID in its task definition, so a resumed
+        // run can skip those slots.
         var restart = run.Work.Resumed?.Goal ?? $"{run.Context.Clock.Now.ToUnixTimeMilliseconds()}";
         await run.Work.RecordGoalAsync(restart);
         return await cluster.Site.RestartGoalAsync(slots, restart, register, run.Cancellation);

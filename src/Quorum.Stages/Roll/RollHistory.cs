@@ -19,7 +19,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
 
     public List<RollResult> Rolls { get; } = [];
 
-    /// <summary>The error that stopped a change of slots or roles between two rolls, or null if there was none.</summary>
+    /// <summary>The error that halted the removal of slots or a change of node roles, or null if there was none.</summary>
     public StageException? Halt => _reshaped is { Why: [_, ..] why } ? ShapeChange.Refusal(ReshapingEnd, why) : null;
 
     /// <summary>
@@ -96,7 +96,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         }
 
         if (_steps.Exists(ClearsReshaping))
-            return StageOutcome.Changed(stage, "cleared the node exclusions left by an interrupted change of slots", facts);
+            return StageOutcome.Changed(stage, "cleared the allocation or voting exclusions left by an interrupted deployment", facts);
 
         if (Journal.Entries.Any(entry => entry.Kind == nameof(DecisionKind.Unsuppress)))
             return StageOutcome.Changed(stage, "cleared the temporary settings left by an interrupted roll", facts);
@@ -141,7 +141,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         (int Slots, string What)[] changes =
         [
             (report.Created.Count, onlyStarted ? "started, the cluster is green" : "started"),
-            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
+            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "step")}"),
             (Removed.Count, "drained and removed"),
         ];
         var phrases = changes

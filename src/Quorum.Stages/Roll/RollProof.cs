@@ -111,7 +111,8 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
 
         throw new StageException(
             $"The roll finished, but its write proof failed: {proved}",
-            $"before you change anything, compare the shard copies of the test indices, which Quorum has kept, then run {Advice.Status}");
+            $"these were test writes, but your own writes during the roll may be affected too. Before you change anything, "
+                + $"inspect the test indices ({WriterProof.IndexPrefix}*), which Quorum has kept, then run {Advice.Status}");
     }
 
     private string WhyTurnedOff()
@@ -119,7 +120,7 @@ internal sealed class RollProof(StageContext context, ProvisionedCluster cluster
         if (context.Settings.WriteProof is false) return "WriteProof is false";
 
         var file = ParameterFile.For(context.Settings.Profile);
-        return $"WriteProbe is false, which by default turns WriteProof off too; "
+        return $"the check for lost writes is off, because WriteProof is not set and WriteProbe is false; "
             + $"to check rolls for lost writes, add \"WriteProof\": \"true\" to {file}";
     }
 

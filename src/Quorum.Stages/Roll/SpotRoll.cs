@@ -17,8 +17,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
     public const string Reason = "to move from Spot to On-Demand";
 
     /// <summary>
-    /// Replaces the Spot instances after the deployment's main roll. The main roll comes first, because the cluster may be too unhealthy
-    /// for an instance replacement until that roll has run.
+    /// Replaces the slots' Spot instances with On-Demand instances. This runs after the new configuration is deployed, because the
+    /// replacement needs a healthy cluster, and that configuration may be the fix for an unhealthy one.
     /// </summary>
     public async Task<StageRun<RolledCluster>> FollowAsync(StageOutcome outcome, RolledCluster rolled)
     {
@@ -28,8 +28,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
         if (movable.Count < onSpot?.Count)
             outcome = outcome.Advising(
-                "a slot stays on Spot: moving it to On-Demand would also apply the profile's new instance type, which is not allowed "
-                    + "while a rollback is in effect; to move the slot, set its previous type in the profile and deploy");
+                "a slot stays on Spot, because the profile also changes its instance type, and an earlier Rollback still blocks "
+                    + "such changes; to move the slot to On-Demand, set its previous instance type in the profile and deploy");
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);
@@ -48,8 +48,8 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         var roll = new ProvedRoll(run.Context, cluster);
         var moved = await roll.RunAsync(stage, await GoalAsync(slots), RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
 
-        // Update the Pulumi stack, which still lists the slots as Spot. Skip the update if RollService runs without ProvisionInfra, because
-        // such a run must not apply the checkout's infrastructure changes.
+        // The slots now run On-Demand, so record that in the Pulumi stack. If the user ran only RollService, which must not change the
+        // infrastructure, leave this to the next ProvisionInfra.
         if (run.Results.Infra is not null)
         {
             var update = new StackUpdate(run.Context, run.Progress);

@@ -66,7 +66,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             }
             catch (StackException failure) when (held.TryAdd(failure))
             {
-                progress.Report(new(settings.Profile, "continuing without the volume changes that EBS refuses"));
+                progress.Report(new(settings.Profile, "EBS cannot modify some volumes again yet; applying all other changes"));
                 return await UpdateAsync();
             }
         }
@@ -119,9 +119,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
     };
 
     /// <summary>
-    /// Applies changed tags to the resources that Pulumi does not manage. The tags are assumed to have changed if Pulumi plans to update
-    /// the snapshot bucket, a resource that even Destroy keeps. Call this before the stack update, because afterwards the plan no longer
-    /// shows the change.
+    /// Applies changed tags to the ECS services, ECR repositories and SSM parameters, which Pulumi does not manage. Any change of tags also
+    /// affects the snapshot bucket, so this method acts only if Pulumi plans to update that bucket. Call it before the stack update.
     /// </summary>
     private async Task RetagAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
@@ -134,8 +133,8 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
 
     private async Task BeforeUpdateAsync(IReadOnlyCollection<PlannedStep> plan, CancellationToken cancellation)
     {
-        // Record this command as in progress. Quorum's AWS clients do that automatically before their first write, but Pulumi bypasses
-        // them. Do not mark the cluster as changed yet, because Pulumi changes nothing if the stack is locked.
+        // Record this command as in progress, so that an interruption can be detected. Quorum's AWS clients do that automatically before
+        // their first write, but Pulumi does not use those clients.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
         if (IsPartOfDeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
         await RetagAsync(plan, cancellation);

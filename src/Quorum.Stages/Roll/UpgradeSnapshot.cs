@@ -34,7 +34,8 @@ internal sealed class UpgradeSnapshot(StageContext context, ProvisionedCluster c
         var why = $"before-{wanted}";
         var newest = await snapshots.NewestHeadAsync(cancellation);
 
-        // Once a slot is upgraded, the old version cannot restore new snapshots. The pre-upgrade snapshot is then reused at any age.
+        // When resuming a partly finished upgrade, reuse the snapshot from before the upgrade, however old it is. A new snapshot would be
+        // useless for reverting, because the old Elasticsearch version could not restore it.
         var hasBegun = running.Contains(wanted);
         if (newest is not null && hasBegun) newest = await snapshots.NewestForAsync(why, cancellation);
         if (newest is not null && ClusterSnapshots.IsFor(why, newest.Snapshot) && (hasBegun || context.Clock.Now - newest.Ended < MaxAge))

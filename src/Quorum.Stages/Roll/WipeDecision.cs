@@ -49,9 +49,9 @@ internal sealed record WipeDecision(Goal Present, int Slot)
     private static bool IsOurCluster(Observation seen) => seen.Cluster.Unread is null && seen.Cluster.ClusterUuid == seen.Bootstrapped;
 
     /// <summary>
-    /// Returns the target state for restarting the slot after the wipe. If a roll is unfinished, the slot normally gets the revision that
-    /// it ran before that roll. The exception is when any node already runs a newer Elasticsearch version, because that node's shards could
-    /// not be copied to a slot with the older version.
+    /// Chooses the task definition revision with which the wiped slot starts. After an unfinished roll, the slot returns to its previous
+    /// revision. However, it keeps its current revision if that roll has already upgraded another node, because shards cannot be copied to
+    /// an older Elasticsearch version.
     /// </summary>
     public Goal GoalOf(Observation seen, RollRecord? record)
     {

@@ -10,10 +10,10 @@ namespace Quorum.Roll;
 
 /// <summary>
 /// Empties the volume of a slot that cannot join the cluster. The slot then starts as a new node and recovers its shards from the other
-/// nodes. The wipe is refused unless every shard has a started copy on another node, and no option overrides that check.
+/// nodes. A volume that may hold a shard's only copy is never emptied.
 /// </summary>
-/// <param name="NewVolume">Gives the slot a new volume instead of wiping, and keeps the old volume unchanged.</param>
-/// <param name="Confirm">The cluster's name. It allows replacing a volume that may hold a shard's only copy.</param>
+/// <param name="NewVolume">Gives the slot a new volume instead, and keeps the old volume with its data.</param>
+/// <param name="Confirm">The cluster's name. NewVolume requires it if the old volume may hold a shard's only copy.</param>
 internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = false, string? Confirm = null) : Command
 {
     /// <summary>The value that is recorded once the volume is empty, so that a resumed run knows that the wipe succeeded.</summary>
@@ -39,7 +39,7 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
     {
         var cluster = await run.ClusterAsync();
         if (run.Work.Resumed is not null && cluster.PresentGoal.IndexOf(SlotToWipe!) < 0)
-            return StageOutcome.Unchanged(Name, $"nothing to wipe: {SlotToWipe} was removed after an earlier WipeSlot was interrupted");
+            return StageOutcome.Unchanged(Name, $"nothing to wipe: the cluster no longer has the slot {SlotToWipe}");
 
         if (NewVolume) return await Replacement(run, cluster).RunAsync(Name);
 
@@ -55,7 +55,8 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var configured = run.Settings.ElasticsearchVersion;
         Remedy remedy = $"if a roll has halted, resume it with {Advice.Deploy}";
         if (version != configured)
-            remedy = $"the next Deploy retries version {configured}: if that version failed on this slot, fix the cause first, "
+            remedy = $"the profile specifies another version than the slot runs, so the next Deploy retries version {configured}: "
+                + $"if that version failed on this slot, fix the cause first, "
                 + $"or configure version {version}";
 
         var summary = isEmptied

@@ -21,7 +21,8 @@ namespace Quorum.Rotation;
 internal sealed record RotateSecretsCommand : Command
 {
     private const string EarlierPasswords =
-        "the passwords were changed in this rotation's first run, not in this run; if a password has leaked since then, rotate once more";
+        "the new passwords date from the earlier run that began this rotation; "
+            + "if a password has leaked since then, rotate once more";
 
     public override Effect Effect => Effect.ChangesCluster;
 
@@ -77,19 +78,20 @@ internal sealed record RotateSecretsCommand : Command
         var state = await StateAsync(cluster, run.Cancellation);
         await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
-        const string lastRoll = "roll to trust only the new CA";
+        const string lastRoll = "trust only the new CA";
         var certificates = state.Step switch
         {
-            null => $"create a new CA, roll to trust both CAs, roll to install new certificates, {lastRoll}",
-            RotationStep.Trust => $"resume: finish the roll to trust both CAs, roll to install new certificates, {lastRoll}",
-            RotationStep.Certificates => $"resume: finish the roll to install new certificates, {lastRoll}",
-            _ => $"resume: finish the {lastRoll}",
+            null => $"create a new CA and restart the nodes three times (to trust both CAs, install new certificates, and {lastRoll})",
+            RotationStep.Trust =>
+                $"resume the CA rotation with three rolling restarts (to trust both CAs, install new certificates, and {lastRoll})",
+            RotationStep.Certificates => $"resume the CA rotation with two rolling restarts (to install new certificates and {lastRoll})",
+            _ => $"resume the CA rotation with its last rolling restart (to {lastRoll})",
         };
         var users = $"{LoginReader.Superuser} and to users with the roles {Words.List(ClusterRoles.All.Select(each => each.Role.Name))}";
         var passwords = RotationGoal.ResumesAfterClientRestart(state, run.Settings.ClientsRestarted)
             ? "keep the passwords that this rotation has already set"
             : $"give new passwords to {users}";
-        var summary = $"would {passwords}; would {certificates}; would delete Quorum's own users that have the old passwords";
+        var summary = $"would {passwords}; would {certificates}; would revoke Quorum's old credentials";
         return StageOutcome.Planned(Name, summary);
     }
 
@@ -102,7 +104,8 @@ internal sealed record RotateSecretsCommand : Command
     private static async Task<string> RotatePasswordsAsync(
         CommandRun run, ProvisionedCluster cluster, ClusterUsers users, List<string> replaced)
     {
-        // If an interrupted run has already replaced a user, it has also added Kibana's new token, so do not add another token.
+        // Create Kibana's new service token only once. This step precedes the password changes, so an interrupted run that changed any
+        // password has already created the token.
         if (cluster.Kibana is { } kibana && replaced is []) await kibana.AddTokenAsync(run.Cancellation);
 
         run.Progress.Report(new("passwords", "rotating"));
@@ -123,8 +126,8 @@ internal sealed record RotateSecretsCommand : Command
     {
         await RetireAsync(run, cluster, users);
         return WithOtherClients(StageOutcome
-            .Changed(Name, "finished the interrupted rotation: all secrets were already rotated, "
-                + "and Quorum's own users with the old passwords are now deleted")
+            .Changed(Name, "finished the interrupted rotation: the earlier run had already rotated all secrets, "
+                + "so this run only revoked Quorum's old credentials")
             .Warn("this run created no new secret; if a secret has leaked since the interrupted run, rotate once more"), run);
     }
 
@@ -134,7 +137,8 @@ internal sealed record RotateSecretsCommand : Command
     /// </summary>
     private static StageOutcome WithOtherClients(StageOutcome outcome, CommandRun run) => run.Settings.ClientsRestarted
         ? outcome
-        : outcome.Advising($"restart the applications, if any, that use the previous CA; the new CA is in SSM parameter ca-certificate");
+        : outcome.Advising($"restart the applications, if any, that use the previous CA, "
+            + $"so that they load the new CA from the SSM parameter ca-certificate");
 
     /// <returns>The expiry of the new certificates, or null if applications must restart first.</returns>
     private static async Task<(DateTimeOffset? Until, RolledCluster LastRoll)> RotateCertificatesAsync(
@@ -171,16 +175,17 @@ internal sealed record RotateSecretsCommand : Command
     private StageOutcome Finished(string rotated, DateTimeOffset until) => StageOutcome.Changed(
         Name,
         $"new passwords for {rotated}; new certificates valid until {until:yyyy-MM-dd}",
-        ("Passwords", rotated),
+        ("Passwords", $"changed for the users {rotated}"),
         ("Rescue login", "the emergency superuser has a new password on every node"),
         ("Certificates", $"issued by a new CA, valid until {until:yyyy-MM-dd}"),
         ("Former CA", "no node trusts it"),
-        ("Rolls", "trust both CAs, new certificates, trust only the new CA"));
+        ("Rolls", "the nodes restarted three times: to trust both CAs, to install new certificates, and to trust only the new CA"));
 
     private StageOutcome WaitsForClients(string rotated, ProvisionedCluster cluster) => StageOutcome
-        .Changed(Name, $"new passwords for {rotated}; the new CA is published", ("Passwords", rotated))
-        .Warn("the certificates are not renewed yet: running applications trust only the old CA")
+        .Changed(Name, $"new passwords for {rotated}; the new CA is published in SSM", ("Passwords", $"changed for the users {rotated}"))
+        .Warn("the nodes' certificates are not renewed yet: running applications trust only the old CA")
         .Warn($"an application must load every certificate in {cluster.Secrets.Names.TrustedCas}, not only the first")
-        .Warn($"clients that pin the CA's fingerprint will stop working; for instructions for each client, see {Advice.Docs("clients")}")
+        .Warn($"clients that pin the CA's fingerprint will stop working when you finish the rotation; "
+            + $"for instructions for each client, see {Advice.Docs("clients")}")
         .Advising($"restart the applications, then run {Advice.RotateSecrets.With("--clients-restarted")}");
 }

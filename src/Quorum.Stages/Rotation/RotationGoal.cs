@@ -13,7 +13,7 @@ namespace Quorum.Rotation;
 /// rotation switches to the inactive user.</param>
 internal sealed record RotationGoal(int Certificates, IReadOnlyList<string> FormerUsers)
 {
-    /// <summary>Returns the target state for a new rotation, or for a resumed rotation whose target state was not recorded.</summary>
+    /// <summary>Determines what RotateSecrets must achieve, from the certificates and Elasticsearch users that are in use now.</summary>
     public static RotationGoal From(TlsState state, IReadOnlyList<string> users, bool clientsRestarted)
     {
         if (ResumesAfterClientRestart(state, clientsRestarted)) users = [];

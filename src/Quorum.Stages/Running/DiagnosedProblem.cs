@@ -8,7 +8,10 @@ namespace Quorum.Running;
 internal sealed record DiagnosedProblem(string Name, string What, string Why, Remedy Next, string Runbook)
     : Problem(What, $"{Next}\nsee {Advice.Docs(Runbook)}")
 {
-    /// <summary>What the user should do next. The property has no setter, because the constructor copies its value into Remedy.</summary>
+    /// <summary>
+    /// What the user should do next, without the reference to the runbook. It is read-only, so that it always matches the full advice that
+    /// the constructor builds from it.
+    /// </summary>
     public Remedy Next { get; } = Next;
 
     /// <summary>True if neither waiting nor restarting a node fixes the problem.</summary>

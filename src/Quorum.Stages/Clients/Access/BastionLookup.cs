@@ -51,7 +51,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
         ? bastion.InstanceId
         : throw new HttpRequestException(
             HttpRequestError.ConnectionError,
-            "request not sent: the bastion is down, and the slot that relays requests in its place cannot reach the load balancer");
+            "request not sent: the bastion is down, and Quorum can reach the load balancer only through the bastion");
 
     private async Task<WayIn> FindWayAsync(CancellationToken cancellation)
     {
@@ -151,7 +151,7 @@ internal sealed class BastionLookup(IAmazonEC2 ec2, IAmazonSimpleSystemsManageme
     }
 
     private static HttpRequestException Gone(string clusterName) => new(HttpRequestError.ConnectionError,
-        $"ClusterAccess = ssm needs a bastion or a slot that is connected to Systems Manager, but cluster {clusterName} has none: "
-            + $"set \"bastion\": true in InfraOptions, then run {Advice.ProvisionInfra}; "
+        $"ClusterAccess = ssm needs a bastion or a slot that is connected to Systems Manager, but cluster {clusterName} has none. "
+            + $"To add a bastion, set \"bastion\": true in InfraOptions, then run {Advice.ProvisionInfra}; "
             + $"or use ClusterAccess = direct from inside the VPC");
 }

@@ -11,7 +11,10 @@ namespace Quorum.Clients.Access;
 /// <param name="Body">The body, packed by <see cref="CurlScript"/>.</param>
 internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, string Body)
 {
-    /// <summary>The details of the Elasticsearch call if Quorum itself sends the request. Null if a user sends it.</summary>
+    /// <summary>
+    /// The call of Quorum's Elasticsearch client that produced this HTTP request. Null if Quorum only forwards a user's request, as the
+    /// Curl target does.
+    /// </summary>
     public ElasticsearchCall? Call { get; private init; }
 
     /// <summary>The SSM parameter whose value the bastion inserts into the request body.</summary>
@@ -21,7 +24,8 @@ internal sealed record BastionRequest(HttpMethod Method, Uri Url, string Type, s
     public bool AsksForVersion8 { get; private init; }
 
     /// <summary>
-    /// True if this read was too slow for its batch and is being resent. The retry is batched only with other slow reads to the same node.
+    /// True if this read is being resent because it delayed the other requests in the same SSM command. The retry is kept apart from fast
+    /// requests, so that it cannot delay them again.
     /// </summary>
     public bool WasLate { get; init; }
 
@@ -113,7 +117,7 @@ internal sealed record BastionResponse(
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
-            "reason":"refused: SSM RunCommand would keep the new API key in its history; install session-manager-plugin to use a tunnel"}}
+            "reason":"no key created: Quorum connects by RunCommand, which would keep it in its history; install session-manager-plugin"}}
             """u8.ToArray(),
     };
 

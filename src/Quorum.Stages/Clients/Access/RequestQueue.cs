@@ -99,7 +99,7 @@ internal sealed class RequestQueue(
         using var nobodyWaits = new CancellationTokenSource();
         var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync(batch, nobodyWaits.Token);
 
-        // WhenAny does not throw when a request has failed or was cancelled.
+        // Wait for all requests. WhenAny is used to suppress their exceptions here, because each request's caller handles its own.
         var allAnswered = Task.WhenAll(batch.Select(each => each.Answer.Task));
         await Task.WhenAny(allAnswered);
 

@@ -128,7 +128,7 @@ internal sealed class RunCommand(
         }
     }
 
-    // The SDK's exception is not attached, because callers show the innermost message, which would then contain only a type name.
+    // Do not add the AWS SDK's error as an inner exception. Callers print the innermost message, which would hide this explanation.
     private static HttpRequestException NotSent(string why) => new(HttpRequestError.ConnectionError, why);
 
     private HttpRequestException NotReached(string instanceId, string why)

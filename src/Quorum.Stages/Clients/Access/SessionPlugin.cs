@@ -93,7 +93,8 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
             if (version is null) return $"{Name} does not print its version";
             return version > LastWithTheTokenInItsArguments
                 ? null
-                : $"{Name} {version} takes the session's token as an argument, which other users of this machine can see; "
+                : $"Quorum does not use {Name} {version}, "
+                    + $"because it takes the session's token as an argument, which other users of this machine can see; "
                     + $"install {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
@@ -114,7 +115,7 @@ internal sealed record SessionPlugin(string File, string Region, string Endpoint
             var version = await VersionAsync(cancellation);
             return version is null || version >= Supported
                 ? needs
-                : $"{needs}; also, the plugin is {version}, but AWS supports only {Supported} or newer";
+                : $"{needs}. If both are fine, update {Name}: it is {version}, but AWS supports only {Supported} or newer";
         }
         catch (Exception e) when (e is Win32Exception or IOException)
         {

@@ -77,7 +77,7 @@ internal sealed class SessionTunnels(
         {
             _isChosen = true;
             _whyNone = why.Message.ReplaceLineEndings(" ");
-            report($"No tunnel could be opened, so requests use SSM RunCommand, which is slower: {_whyNone}");
+            report($"Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: {_whyNone}");
         }
         catch (HttpRequestException)
         {
@@ -233,8 +233,8 @@ internal sealed class SessionTunnels(
         InvalidDocumentException =>
             $"the SSM document {document} is missing; an administrator can create it with {Advice.ProvisionInfra}",
         AmazonServiceException { ErrorCode: "AccessDeniedException" } =>
-            $"this role may not call ssm:StartSession with the SSM document {document}; "
-                + $"an administrator can grant that permission to the GitHub workflows' roles with {Advice.ProvisionInfra}",
+            $"the current IAM role may not call ssm:StartSession with the SSM document {document}; "
+                + $"ask an administrator to grant that permission. The GitHub workflows' roles get it from {Advice.ProvisionInfra}",
         _ => $"Session Manager did not start a session: {failure.Message}",
     };
 

@@ -68,7 +68,8 @@ public sealed class SsmAccess : HttpMessageHandler
         // A credentials header would end up in SSM's history.
         if (request.Headers.Authorization is not null)
             throw new InvalidOperationException(
-                "A request through SSM must not contain credentials; the bastion reads them from their SSM parameter.");
+                "A request through SSM RunCommand must not contain credentials, because AWS keeps a history of commands. "
+                    + "Remove the Authorization header, and set User and PasswordParameter in SsmAccessOptions instead.");
         var bastionRequest = await BastionRequest.OfAsync(request, cancellationToken);
         if (bastionRequest.MakesAnApiKey) return BastionResponse.KeyRefused.ToResponse(request);
         if (bastionRequest.Call is null && !Interlocked.Exchange(ref _hasNotified, true))
@@ -138,7 +139,8 @@ public sealed class SsmAccess : HttpMessageHandler
             catch (HttpRequestException lost)
             {
                 // Elasticsearch has already received the requests. Do not report a connection error, which would make callers resend them.
-                throw new HttpRequestException(HttpRequestError.ResponseEnded, $"a part of the response is missing: {lost.Message}");
+                throw new HttpRequestException(
+                    HttpRequestError.ResponseEnded, $"the rest of the response could not be fetched from the bastion: {lost.Message}");
             }
         }
     }

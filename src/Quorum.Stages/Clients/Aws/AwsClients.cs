@@ -104,8 +104,8 @@ public sealed partial class AwsClients : IDisposable
     internal HttpClient Signed(string service) => Signed(service, check: null, writes: false);
 
     /// <summary>
-    /// Announces that this run is about to change AWS, then creates an HTTP client that signs one write request. The client does not send
-    /// the request if this run's lock on the cluster may have expired.
+    /// Creates an HTTP client that signs one write request to AWS. The running command is first recorded as in progress, so that an
+    /// interruption can be detected. The client sends nothing if this run's lock on the cluster may have expired.
     /// </summary>
     internal async Task<HttpClient> SignedForAChangeAsync(string service)
     {

@@ -50,8 +50,8 @@ internal sealed class ForeignBucket(IAmazonS3 s3, string name)
     }
 
     /// <summary>
-    /// Lists the first 1,000 names under an S3 prefix. That is enough to find all snapshot repositories, because a repository is added only
-    /// when the cluster is recreated.
+    /// Lists the objects and folders directly under an S3 prefix. Only the first page (1,000 entries) is read, because callers look for
+    /// just a few entries, such as one folder per snapshot repository.
     /// </summary>
     private Task<ListObjectsV2Response> ListAsync(string prefix, CancellationToken cancellation)
     {

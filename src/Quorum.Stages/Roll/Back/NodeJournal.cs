@@ -74,8 +74,8 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns true if the checkout never contained the commit that was rolled back, for example because the checkout is older. Deploying
-    /// such a checkout does not end the rollback, because nobody has reverted the faulty commit yet.
+    /// Returns true if the checkout's git history lacks the faulty commit that was rolled back, for example because the checkout is older.
+    /// Quorum must then keep blocking the faulty change, because the next deployment from an up-to-date checkout would bring it back.
     /// </summary>
     private bool Lacks(DeployedCommit? rejected)
     {

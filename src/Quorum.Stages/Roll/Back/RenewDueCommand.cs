@@ -18,8 +18,8 @@ internal sealed record RenewDueCommand : Command
     public override Effect Effect => Effect.ChangesCluster;
 
     /// <summary>
-    /// True if Deploy was refused and runs this command as a fallback, so that certificates are still renewed. If a rollback is in effect,
-    /// the command then also gives the nodes any secure settings that were stored since the rollback.
+    /// True if a CI job runs this command in place of a Deploy that was refused. On nodes that were rolled back, the command then also
+    /// delivers newly stored secure settings, as that Deploy would have done.
     /// </summary>
     public bool IsForADeployment { get; init; }
 
@@ -41,7 +41,8 @@ internal sealed record RenewDueCommand : Command
 
         return outcome
             .Warn("the nodes keep their current HTTPS certificate, because running applications may not trust the new certificate's CA yet")
-            .Advising($"restart the applications, then run {Advice.To(Name).With("--clients-restarted")}");
+            .Advising($"restart the applications, so that they load the new CA from the SSM parameter ca-certificate, "
+                + $"then run {Advice.To(Name).With("--clients-restarted")}");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

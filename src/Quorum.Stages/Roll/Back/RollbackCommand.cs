@@ -45,7 +45,8 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
         return outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
             ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
-            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are");
+            : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
+                + "so that the faulty change cannot return");
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

@@ -12,7 +12,7 @@ namespace Quorum.Roll.Back;
 /// <summary>Determines the task definition revision that each slot is rolled back to.</summary>
 internal sealed class RollbackPlan
 {
-    private const string DeployItAgain = "deploy the configuration that you want back, without downgrading Elasticsearch";
+    private const string DeployItAgain = "revert the unwanted change in the repository (except an Elasticsearch upgrade), then deploy";
 
     public required InfraOutputs Infra { get; init; }
 
@@ -93,7 +93,8 @@ internal sealed class RollbackPlan
         var secrets = StoredSecrets.IntersectBy(previous.Secrets.Keys, secret => secret.Key).ToDictionary();
         var target = previous.In(present).WithHeapFor(type).WithSecrets(secrets, Infra);
 
-        // Skip the restart if only the values of secure settings differ, because a starting node always reads the current values.
+        // Leave the slot alone if only the values of secure settings have changed. A restart could not bring back the old values, because a
+        // node always loads the latest values from SSM.
         var hasSameSettings = secrets.Keys.ToHashSet().SetEquals(present.Secrets.Keys);
         if (hasSameSettings && target.HasTheContentOf(present.WithSecrets(secrets, Infra))) return present;
 
@@ -111,7 +112,7 @@ internal sealed class RollbackPlan
         throw new StageException(
             $"Quorum cannot roll back to task definition {previous.Definition.Family}:{previous.Definition.Revision}: "
                 + "it ran with certificates that have been rotated since "
-                + $"({named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
+                + $"(SSM parameter …{named[named.IndexOf("/tls/", StringComparison.Ordinal)..]})",
             $"{DeployItAgain}; a deployment uses the current certificates");
     }
 
@@ -139,14 +140,15 @@ internal sealed class RollbackPlan
     {
         if (previous.IsKnown && previous == present) return true;
 
-        // If the user allows a downgrade, only slots that failed to start get their previous version. Healthy slots keep the new version.
+        // Even with --allow-versions downgrade, a healthy slot keeps the new Elasticsearch version. Its node has already upgraded its data,
+        // which the previous version cannot read.
         if (AllowsDowngrade) return Services[slot.Name].Task is not { Health: TaskHealth.Healthy };
 
         throw new StageException(
             $"The rollback was refused. {slot.Name} ran Elasticsearch {previous} before and runs {present} now: "
-                + "an older version cannot use its data path",
-            $"deploy a fixed newer version; or, to downgrade only the slots that failed to start "
-                + $"(a node whose data is already too new will still not start), run "
+                + "an older version cannot use its data path once the newer version has opened it",
+            $"deploy a fixed newer version; or, if some slots failed to start before they opened their data, "
+                + $"downgrade only those slots with "
                 + $"{Advice.Rollback.With("--allow-versions", KnownVersions.Downgrade)}");
     }
 }

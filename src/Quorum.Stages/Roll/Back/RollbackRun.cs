@@ -27,9 +27,10 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     public IEnumerable<string> Warnings =>
     [
         .. plan.ChangedSecrets.Keys.Select(
-            name => $"the secure setting {name} keeps its current value, in case the previous value was replaced after a leak"),
+            name => $"the secure setting {name} keeps its current value: "
+                + $"Rollback never restores an old secret, because an old secret could be compromised"),
         .. plan.AddedSecrets.Keys.Select(name => $"the secure setting {name} was added by the rolled-back deployment, "
-            + "so it is removed from the nodes until you store it again"),
+            + "so it is removed from the nodes (but not from SSM) until you store it again with the Keystore target and deploy"),
         .. plan.RemovedSecrets.Select(name => $"the secure setting {name} was removed, and the rollback does not restore it"),
     ];
 
@@ -94,8 +95,8 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     {
         var goal = await GoalAsync(register: true, run.Cancellation);
 
-        // Mark the Rollback as in progress first, because the next write blocks deployments of the rolled-back changes. If this process
-        // dies after that write, Status can then report the unfinished Rollback.
+        // Record the Rollback as in progress before marking the deployment as faulty. If this process dies in between or later, Status can
+        // then report that the Rollback is unfinished.
         await run.Work.BeforeAsync(Change.Prepares);
         await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
         foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);

@@ -19,7 +19,10 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>Rolls out the current certificates and secure settings while a rollback is in effect.</summary>
+    /// <summary>
+    /// Gives rolled-back nodes the latest certificates and secure settings from SSM, in a rolling restart. Their image and all other
+    /// settings stay the same.
+    /// </summary>
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
         var goal = await KeepRollbackAsync(await RenewedAsync(run.Cancellation), run.Cancellation);
@@ -35,8 +38,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var present = await _revisions.PresentAsync(cancellation);
 
-        // If any slot's task definition already has the latest certificate renewal, apply that renewal to all slots, even if no certificate
-        // is due. An interrupted renewal may have left a slot stopped on its old task definition.
+        // Finish a certificate renewal that was interrupted, even if no certificate is due any more. A renewal puts a timestamp label on
+        // each slot's task definition, so it has begun if any slot has the latest timestamp.
         var hasBegun = present.Values.Any(revision => revision.Renewal == lives?.State.Renewal);
         var renewal = hasBegun || lives is { AreNodesDue: true } ? lives?.State.Renewal : null;
         var renewed = lives is null ? [] : await cluster.Site.WithPresentCertificatesAsync(lives.State, cancellation, renewal);
@@ -49,8 +52,8 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Restricts a roll's target state while a rollback is in effect. The slots keep their configuration, and get only the target's
-    /// certificates and the current secure settings.
+    /// Prevents a planned roll from undoing an earlier Rollback. The returned goal updates certificates and secure settings, but keeps the
+    /// image and configuration that each slot runs now.
     /// </summary>
     public async Task<Goal> KeepRollbackAsync(Goal goal, CancellationToken cancellation)
     {

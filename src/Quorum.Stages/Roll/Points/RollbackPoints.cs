@@ -99,8 +99,8 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     }
 
     /// <summary>
-    /// Returns the slots whose old and new task definition revisions differ. Differences caused by a restart, certificates, memory or stack
-    /// outputs are ignored.
+    /// Compares two task definition revisions of each slot, and returns the slots that have a change to roll back. Differences that a
+    /// rollback never reverts, such as renewed certificates, do not count.
     /// </summary>
     private async Task<List<string>> ChangedAsync(
         IReadOnlyDictionary<string, string> earlier, IReadOnlyDictionary<string, string> later, CancellationToken cancellation)

@@ -23,14 +23,15 @@ internal static class SlotsToRollBack
         if (record.End == RollEnd.Completed) return SlotSet.Empty;
 
         throw new StageException(
-            "An earlier release of Quorum began a rollback, but did not record the target revisions, so it cannot be resumed. "
+            "An earlier release of Quorum began a rollback, but did not record which task definitions to return to, "
+                + "so it cannot be resumed. "
                 + $"These slots were already rolled back: {present.Names(rolledBack)}.",
-            $"revert the change in the repository, then run {Advice.Deploy}");
+            $"in the repository, revert the change that you wanted to roll back, then run {Advice.Deploy}");
     }
 
     /// <summary>
-    /// Returns true if the last roll moved the slot to a lower task definition revision, for example from 8 to 7. Such a roll was a
-    /// rollback by an earlier Quorum release.
+    /// Returns true if the last roll moved the slot to a lower task definition revision, for example from 8 to 7. This detects rollbacks by
+    /// earlier Quorum releases, which did not record their rollbacks explicitly.
     /// </summary>
     private static bool IsOlder(string? revision, PreviousRevision? previous) =>
         previous is { Found: null } && NumberOf(revision) < NumberOf(previous.TaskDefinition);

@@ -11,9 +11,9 @@ using Quorum.Smoke;
 namespace Quorum.Roll.Proof;
 
 /// <summary>
-/// Runs a roll's test writers and readers on the bastion (<c>proof.py</c>), because each write from this machine would take a second or two
-/// through RunCommand. This class downloads their log and replays it locally to compute the results. It also serves as the clock for that
-/// replay, and returns the timestamp of the current log line.
+/// Runs the test clients that check a roll for lost writes on the bastion (<c>proof.py</c>). From this machine, each write would take a
+/// second or two through RunCommand. The results are computed from the clients' downloaded log. As an IClock, this class returns the time
+/// of the log line being processed.
 /// </summary>
 /// <param name="endpoint">The load balancer; null without one.</param>
 internal sealed class BastionProof(
@@ -84,8 +84,8 @@ internal sealed class BastionProof(
             }
             catch (Exception lost) when (lost is ElasticsearchException or StageException)
             {
-                // The test clients' log could not be downloaded. Normally, the next poll catches up. If there is no next poll, the period
-                // that is missing from the log is reported as time without a response from the cluster.
+                // Ignore a failed download of the bastion's log, because the next poll catches up. If this was the last poll, nothing
+                // proves that the cluster responded in the missing period, so count that period as an outage.
                 if (isLast) Now = clock.Now;
             }
         }
@@ -145,7 +145,10 @@ internal sealed class BastionProof(
         return anyNode.RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
     }
 
-    /// <returns>True if the test clients are still running on the bastion.</returns>
+    /// <summary>
+    /// Adds newly downloaded log lines of <c>proof.py</c>, which sends test writes and reads during a roll, to the results.
+    /// </summary>
+    /// <returns>True if the script is still running on the bastion.</returns>
     private bool Replay(Collected collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
     {
         _read += collected.Log.Length;
@@ -169,13 +172,15 @@ internal sealed class BastionProof(
             }
         }
 
-        // Use this machine's clock if the bastion reports no elapsed time, which happens if the test clients never ran on that bastion.
+        // Advance Now to the time of this download. A replacement bastion that never ran proof.py reports no time, so fall back to this
+        // machine's clock.
         Now = collected.Now > 0 ? _began + TimeSpan.FromMilliseconds(collected.Now) : clock.Now;
         return collected.Runs;
     }
 
-    /// <param name="Now">Milliseconds since the clients began.</param>
-    /// <param name="Log">The new part of the log, as complete lines of ASCII.</param>
+    /// <summary>The result of one poll of <c>proof.py</c>, the script on the bastion that sends test requests during a roll.</summary>
+    /// <param name="Now">Milliseconds since the script started.</param>
+    /// <param name="Log">The lines that the script has logged since the previous poll, in ASCII.</param>
     private sealed record Collected(bool Runs, long Now, string Log);
 
     /// <param name="Number">The number of the document that was written.</param>

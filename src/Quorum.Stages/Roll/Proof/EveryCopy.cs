@@ -13,7 +13,7 @@ internal static class EveryCopy
     private const int IdsPerRead = 500, ReadsAtOnce = 8;
     private const string Green = "wait_for_status=green&wait_for_no_relocating_shards=true";
 
-    /// <summary>The timeout of one blocking health request, and the pause between two requests.</summary>
+    /// <summary>Timings for the wait for green: each health request blocks for up to Slice, and Pause separates two requests.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromSeconds(10), Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="Content">Id → document as JSON text; an id that the copy does not have is absent.</param>

@@ -104,7 +104,7 @@ public sealed record ProofResult(DateTimeOffset Started, DateTimeOffset Ended, i
     {
         get
         {
-            var unknown = Unknown == 0 ? "" : $"; {Words.Count(Unknown, "other write")} had an unknown outcome";
+            var unknown = Unknown == 0 ? "" : $"; {Words.Count(Unknown, "other write")} got no clear response (not counted as lost)";
             var failed = Failed == 0 ? "" : $"; the cluster refused {Words.Count(Failed, "other write")}";
             return unknown + failed;
         }
@@ -129,7 +129,9 @@ public sealed record TriedRequests(int Answered, int Failed, string? FirstFailur
     public override string ToString()
     {
         var first = Failed > 0 ? $" (first: {FirstFailure})" : "";
-        var stored = Conflicts > 0 ? $"; {Conflicts} of the failed requests got 409 because the document was already stored" : "";
+        var stored = Conflicts > 0
+            ? $"; {Conflicts} of the failed requests got 409 because Elasticsearch retried a write that was already stored"
+            : "";
         return $", {Failed} of {Answered + Failed} requests through the load balancer failed{first}{stored}";
     }
 }

@@ -12,7 +12,9 @@ internal static class TestIndex
 {
     private const string ExcludedNames = "index.routing.allocation.exclude._name";
 
-    /// <summary>The same time that Elasticsearch's create index API waits for the primary to start.</summary>
+    /// <summary>
+    /// How long to wait for the test index's primary shard to start. Elasticsearch's create index API has the same default.
+    /// </summary>
     private static readonly TimeSpan PrimaryLimit = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -39,7 +41,8 @@ internal static class TestIndex
 
         if (tooNew is []) return;
 
-        // Remove the allocation filter. It was only needed to keep the primary off the upgraded nodes, and the primary has now started.
+        // Remove the allocation filter, so that the replica may use any node. The filter put the primary on a node with the old version,
+        // because a replica cannot run on an older version than its primary.
         await client.DefineAsync($"/{index}/_settings", new JsonObject { [ExcludedNames] = null }, cancellation);
     }
 

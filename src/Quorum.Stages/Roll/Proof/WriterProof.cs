@@ -161,8 +161,8 @@ public sealed partial class WriterProof : IAsyncDisposable
         catch (ElasticsearchException e)
         {
             throw new StageException(
-                $"The write proof's documents could not be read back: {e.Message}",
-                $"the test indices {string.Join(", ", _indices)} are kept; read them when the cluster responds again",
+                $"Quorum cannot check for lost writes, because its test documents could not be read back: {e.Message}",
+                $"the test indices {string.Join(", ", _indices)} are kept for inspection; delete them when you no longer need them",
                 e);
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -197,7 +197,7 @@ public sealed partial class WriterProof : IAsyncDisposable
             else if (have.Count > 0 && have.Count < copies.Count)
                 disagreements.Add($"{name} is on {Names(have)} but not on {Names(copies.Except(have))}");
             else if (have.Any(copy => !JsonNode.DeepEquals(JsonNode.Parse(copy.Content[entry.Id]), JsonNode.Parse(entry.Source))))
-                disagreements.Add($"{name} differs from the document that was sent, on at least one of {Names(have)}");
+                disagreements.Add($"Quorum's test document {name} differs from what was written, on at least one of {Names(have)}");
         }
 
         static string Names(IEnumerable<EveryCopy.CopyContent> copies) => string.Join(", ", copies.Select(copy => copy.NodeName));
@@ -212,7 +212,8 @@ public sealed partial class WriterProof : IAsyncDisposable
         {
             if (!await EveryCopy.GreenAsync(_client, index, _options.GreenWithin, _clock, cancellation, _options.MayBeginYellow))
                 throw new StageException(
-                    $"The index of the write proof, {index}, was not green within {_options.GreenWithin.TotalSeconds:0} s.",
+                    $"Quorum cannot check for lost writes, because its test index {index} "
+                        + $"was not green within {_options.GreenWithin.TotalSeconds:0} s.",
                     "to see the cause, request GET /_cluster/allocation/explain");
         }
         var zones = nodes.ExceptBy(_options.Leaving, node => node.Name)

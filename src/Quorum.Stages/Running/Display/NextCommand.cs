@@ -27,8 +27,8 @@ public static partial class NextCommand
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
     /// <summary>
-    /// Splits one step of an error's advice into commands and prose. It also recognizes commands that are not marked as commands, because
-    /// some of Quorum's public types store their advice as a plain string.
+    /// Splits one step of an error's advice into commands and prose. For example, "then run ./build.sh Deploy" becomes the prose "then run
+    /// " and the command "./build.sh Deploy".
     /// </summary>
     internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
         from part in step.Parts
