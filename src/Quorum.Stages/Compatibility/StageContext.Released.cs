@@ -6,7 +6,8 @@ using Quorum.Verification;
 
 namespace Quorum.Pipeline;
 
-// These members are kept for compatibility. They forward to higher-level code that the rest of the class must not depend on.
+// Public members from earlier Quorum releases, kept so that teams' builds still compile. Do not call them from the rest of this class: they
+// forward to code that itself depends on the class.
 public sealed partial class StageContext
 {
     public UpgradeCheck Upgrade => this.Versions;

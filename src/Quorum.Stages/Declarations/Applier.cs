@@ -37,12 +37,13 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     }
 
     /// <summary>
-    /// Returns a marker that says that Quorum is about to change a definition, such as a template. If an earlier run applied the definition
-    /// completely, the marker keeps the file hash from that run as evidence.
+    /// Returns the record to store in the cluster settings just before Quorum changes a definition, such as a template. The record marks
+    /// the change as pending, so that the next run repeats the change if this run is interrupted.
     /// </summary>
     private static Receipt PendingReceipt(Change change)
     {
-        // A user always counts as created by Quorum, whether users.yml declared it or a command such as Reader added it.
+        // Record every user in users.yml as created by Quorum, even if the user existed before. Deleting the user from the file then
+        // disables the login.
         var isAccount = change.Id.Kind == Kind.User;
         var isCreated = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
         return new(change.Id, isCreated, change.Receipt?.Declared ?? Receipt.Pending);
@@ -141,8 +142,8 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
         }
         catch (StageException refused) when (refused.InnerException is null)
         {
-            // An exception without an inner exception means that the change was refused. Other failures, such as an AWS outage, are not
-            // caught: they stop the run, and the next run resumes at this step.
+            // One of Quorum's own checks refused the change. A StageException that wraps another error, such as an AWS outage, is not
+            // caught here: it stops the run, and the next run resumes at this step.
             return $"{refused.Message} → {refused.WayOut}";
         }
     }

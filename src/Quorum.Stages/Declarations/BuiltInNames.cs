@@ -20,7 +20,8 @@ internal static class BuiltInNames
 
         var component = $"cluster/{Kind.Component.Folder}/{signal}@custom.json";
         if (id.Kind == Kind.Ilm)
-            return $"choose another name, and set index.lifecycle.name to that name in {component}";
+            return $"choose another name for your policy. To make Elasticsearch's built-in {signal} template use your policy, "
+                + $"create or edit {component} and set index.lifecycle.name there";
 
         if (id.Kind == Kind.Pipeline)
             return $"name your pipeline {signal}@custom, which the built-in pipeline calls";

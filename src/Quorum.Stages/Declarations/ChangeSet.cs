@@ -14,7 +14,9 @@ internal sealed record Change(
 {
     public bool Acts => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
 
-    /// <summary>Whether this is a user whose login in SSM does not work.</summary>
+    /// <summary>
+    /// True if this change resets a user's password, because the credentials stored in SSM no longer work in Elasticsearch.
+    /// </summary>
     public bool ResetsPassword { get; init; }
 
     /// <summary>A note about what the change does not affect, such as existing indices. The plan shows it below the differences.</summary>
@@ -55,10 +57,11 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
-    /// Returns the changes from <c>cluster/</c> to postpone until after the roll. A change is postponed if the running nodes refuse it, or
-    /// if it depends on a postponed change. In that case removals are postponed too, because an old definition may still use what would be
-    /// removed. Logins are always disabled at once.
+    /// Returns the changes from <c>cluster/</c> that must wait until after the roll: those that the running nodes refuse, and those that
+    /// depend on them.
     /// </summary>
+    /// <remarks>If any change waits, deletions wait too, because an old definition may still use what would be deleted. Disabling a removed
+    /// user never waits.</remarks>
     /// <param name="refusals">The error messages, each with text such as "refuses index template logs:".</param>
     public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
     {
@@ -93,7 +96,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     {
         { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
 
-        // An interrupted run may have created only part of the login.
+        // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
         { Verb: Verb.Update, Receipt.Stored: Receipt.Pending } => true,
         { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
         _ => false,
@@ -147,7 +150,10 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         if (content.Unsupported.Contains(wanted.Id.Kind)) return To(Verb.Skip, NoApi(wanted.Id));
         if (ClashingOldTemplate(wanted, content) is { } old)
-            return To(Verb.Skip, $"it conflicts with the leftover {old}, which has the same priority; delete {old} by hand");
+            return To(
+                Verb.Skip,
+                $"an earlier Quorum release stored the same file under the wrong name {old.Name}, and Elasticsearch rejects "
+                + $"a second template with the same priority; delete {old} by hand");
 
         if (stored is null) return To(Verb.Create);
         if (stored.IsDisabled)
@@ -176,7 +182,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             .OrderByDescending(receipt => Array.IndexOf(Kind.InOrder, receipt.Id.Kind))
             .ToList();
 
-        // A removal can leave another definition unused, so the remaining definitions are re-evaluated after each removal.
+        // A definition whose file was deleted is removed only if nothing uses it. Check again after each removal: for example, removing an
+        // index template can allow the removal of its component template.
         var removals = new List<Change>();
         while (undecided.Select(Decide).FirstOrDefault(change => change.Acts) is { } next)
         {
@@ -199,7 +206,9 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         if (content.Unsupported.Contains(id.Kind)) return To(Verb.Skip, NoApi(id));
         if (stored is null) return To(Verb.Release, "it is gone from both the files and the cluster, so Quorum stops managing it");
         if (!receipt.Made)
-            return To(Verb.Release, "it was made by hand, and stays in the cluster; no file declares it now, so Quorum stops managing it");
+            return To(
+                Verb.Release,
+                "no file declares it now, so Quorum stops managing it; it stays in the cluster, because it was originally made by hand");
         if (id.Kind == Kind.User) return To(Verb.Disable, $"its password is kept{KeyNote(stored, "is invalidated")}");
         if (!id.Kind.IsOneFile && profiles?.In(id.Name) is { } profile) return To(Verb.Keep, NamedAfter(profile));
 
@@ -223,8 +232,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     }
 
     private static string NamedAfter(string profile) =>
-        $"an earlier Quorum release wrongly included the file's profile suffix .{profile} in this definition's name; "
-        + "this old definition stays in effect until you delete it by hand";
+        $"an earlier Quorum release created it under the wrong name, by including .{profile} from the file name. "
+        + "Deploy leaves it in effect; delete it by hand when nothing needs it";
 
     private static string KeyNote(Definition user, string fate) =>
         DeclaredUsers.HasKey(user) ? $", but its API key {fate}" : "";
@@ -262,7 +271,8 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         }
 
         if (needed.Name.StartsWith('.'))
-            return "delete the reference; you cannot add the missing definition to cluster/, because its name begins with a dot";
+            return "delete the reference. The running cluster lacks this definition, and you cannot add it to cluster/, "
+                + "because names that begin with a dot are reserved for Elasticsearch";
 
         return $"correct the name, or add cluster/{needed.Kind.Folder}/{needed.Name}.json";
     }

@@ -4,10 +4,11 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots;
 
 /// <summary>
-/// Sets up a repository and takes its first snapshot. A failure here does not stop the deployment, because the smoke test checks the
-/// repository afterwards.
+/// Registers a snapshot repository during each deployment, and takes a snapshot if the repository has none. A failure here does not stop
+/// the deployment, because the smoke test checks the repository afterwards.
 /// </summary>
-/// <param name="isLocal">A local cluster is usually stopped at night, so an old snapshot there is no sign of a fault.</param>
+/// <param name="isLocal">True for a cluster on a workstation. Such a cluster is usually off when its nightly snapshot is due, so the
+/// deployment takes the missed snapshot.</param>
 internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, bool isLocal)
 {
     /// <summary>
@@ -31,7 +32,7 @@ internal sealed class RepositorySetUp(ClusterSnapshots snapshots, IClock clock, 
             var found = await (repository.Changed ? snapshots.NewestHeadAsync(cancellation) : listing);
             var newest = await NewestAsync(found, repository, progress, cancellation);
             var state = newest is null ? "the first snapshot continues in the background" : $"newest {newest.Snapshot}";
-            return new(fact, $"{repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
+            return new(fact, $"repository {repository.Name} ({repository.Type}), {state}; policy {repository.Policy}");
         }
         catch (StageException failed)
         {

@@ -12,9 +12,12 @@ public static class SnapshotChecksums
     /// <summary>The checksums must fit into the 1024 bytes that Elasticsearch allows for a snapshot's metadata.</summary>
     private const int MostBytes = 1000, BytesPerIndex = 32;
 
-    /// <summary>Takes a full snapshot, and records the checksums of as many of the largest indices as fit into its metadata.</summary>
+    /// <summary>
+    /// Takes a full snapshot, and stores a checksum of each index's documents in its metadata, so that a restore can be verified. The
+    /// metadata has limited space, so only the largest indices get a checksum.
+    /// </summary>
     /// <param name="reader">A client that may read documents.</param>
-    /// <exception cref="StageException">An index with a checksum was written to during the snapshot.</exception>
+    /// <exception cref="StageException">A write during the snapshot made a checksum unreliable. The snapshot is deleted.</exception>
     public static async Task<(SnapshotInfo Taken, string Noted)> TakeAsync(
         ClusterSnapshots snapshots,
         ElasticsearchClient reader,
@@ -49,8 +52,9 @@ public static class SnapshotChecksums
 
         var unconfirmed = deleted is []
             ? ""
-            : $"; these indices were deleted during the snapshot, so their checksums are unconfirmed: {Words.List(deleted)}";
-        return (taken, $"{noted.Count} of {counts.Count} indices{unconfirmed}");
+            : $"; something deleted {Words.List(deleted)} during the snapshot, "
+                + "so Quorum could not confirm that the checksums match what was saved";
+        return (taken, $"{noted.Count} of {counts.Count} user indices{unconfirmed}");
 
         async Task<string?> ReadAsync(string index)
         {

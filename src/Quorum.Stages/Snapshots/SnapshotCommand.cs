@@ -57,7 +57,10 @@ internal sealed record SnapshotCommand(bool SnapshotChecksums, bool SnapshotList
 
         var indices = Words.Count(taken.Indices.Count, "index", "indices");
         var counts = $"{Words.Count(taken.Shards, "shard")}, {taken.FailedShards} failed, {indices}";
-        if (SnapshotChecksums) counts += canNote ? $"; checksums of {noted}" : "; no checksums, because the cluster was red";
+        if (SnapshotChecksums)
+            counts += canNote
+                ? $"; checksums of {noted}"
+                : "; the snapshot is usable, but has no document checksums, because Quorum cannot read every index of a red cluster";
         return StageOutcome.Changed(
             Name,
             $"{taken.Repository}/{taken.Snapshot}: {taken.State}, {counts}",

@@ -36,8 +36,8 @@ internal sealed class SnapshotListing(CommandRun run, ElasticsearchClient client
     {
         var heads = client.SnapshotHeadsAsync(repository, ElasticsearchClient.AllSnapshots, run.Cancellation);
         var snapshots = await heads.ToListAsync(run.Cancellation);
-        var note = snapshots.Count > MostSizes ? $", with the sizes of the newest {MostSizes}" : "";
-        run.Output.Say($"{repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
+        var note = snapshots.Count > MostSizes ? $" (all are listed, but only the newest {MostSizes} show a size)" : "";
+        run.Output.Say($"repository {repository}: {Words.Count(snapshots.Count, "snapshot")}{note}");
 
         var now = run.Context.Clock.Now;
         foreach (var (place, snapshot) in snapshots.Index())

@@ -66,8 +66,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
 
     private static string Describe(SlmPolicyInfo policy)
     {
-        var counts = policy.MaxCount > 0 ? $" ({policy.MinCount} to {policy.MaxCount} snapshots)" : "";
-        return $"{policy.Id}, {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
+        var counts = policy.MaxCount > 0 ? $" (but at least {policy.MinCount} and at most {policy.MaxCount} snapshots)" : "";
+        return $"{policy.Id}, UTC cron schedule {policy.Schedule}, kept {policy.ExpireAfter}{counts}";
     }
 
     private string IdOf(string kind) => $"{(IsOfBackup ? RepositoryGoal.BackupName : RepositoryGoal.DefaultName)}-{kind}";
@@ -107,8 +107,8 @@ internal sealed class SnapshotPolicies(ElasticsearchClient client, RepositoryGoa
     }
 
     /// <summary>
-    /// Unregisters the backup repository and leaves its snapshots in the bucket. The policies are deleted last, because a retry needs them
-    /// to recognize the repository as Quorum's.
+    /// Turns backups off: unregisters the backup repository, then deletes its SLM policies. The snapshots stay in the bucket. The order
+    /// matters, because a retry does nothing once the policies are gone.
     /// </summary>
     private async Task<bool> DropBackupAsync(IReadOnlyList<SlmPolicyInfo> present, CancellationToken cancellation)
     {

@@ -12,7 +12,9 @@ namespace Quorum.Snapshots;
 /// <param name="option">The option that specified the source, for use in advice.</param>
 internal sealed class SourceFinder(CommandRun run, string option)
 {
-    /// <summary>The keyword for this cluster's folder in the profile's backup bucket.</summary>
+    /// <summary>
+    /// The value that a user types, as in <c>--restore-from backup</c>, to select this cluster's snapshots in the backup bucket.
+    /// </summary>
     private const string Backup = "backup";
 
     private QuorumSettings Settings => run.Settings;

@@ -53,9 +53,9 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         return new(
             "A stack update was interrupted while it was creating these resources, "
                 + $"and Quorum cannot determine what to import into the stack:{string.Concat(lines)}",
-            $"check each resource in AWS, and delete duplicate or incomplete ones "
+            $"in AWS, delete the incomplete resources and the duplicates that the stack does not have, then run again "
                 + $"(before you delete a volume, check whether it holds data): {Advice.Docs("runner-died")}\n"
-                + $"if Quorum cannot look a resource up, check in AWS that the interrupted update did not leave it behind, "
+                + $"if a resource is listed without an id, check in AWS that the interrupted update did not create it, "
                 + $"and continue without importing it: {forget}");
     }
 }

@@ -58,7 +58,8 @@ internal sealed class ClusterStack : IDisposable
         {
             await (access.SharesExport && !writes ? stack.ReadOnceAsync(cancellation) : stack.ReadAsync(cancellation));
 
-            // Check that the stack belongs to this cluster. On the embedded AWS, which has only one stack, LocalClusterName does this.
+            // On real AWS, check that the Pulumi stack belongs to this cluster. The AWS emulator has a separate check, in the class
+            // LocalClusterName.
             if (settings.Cloud == CloudKind.Aws) await new StackGuard(settings, stack.Clients).RequireAsync(stack.State, cancellation);
             return stack;
         }
@@ -95,8 +96,8 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Saves a note in the stack for its next repair. The note lists resources that may have been created and must be looked up in AWS, and
-    /// URNs that must be refreshed. Pulumi's pending operations are moved into the note.
+    /// Records where the Pulumi state may differ from AWS, so that a later run can correct the state. The record is a stack output. It
+    /// lists the resources that may have been created, and those that need a refresh.
     /// </summary>
     public async Task NoteForRepairAsync(IEnumerable<GraphResource> creates, IEnumerable<string> stale, CancellationToken cancellation)
     {
@@ -146,10 +147,11 @@ internal sealed class ClusterStack : IDisposable
     }
 
     /// <summary>
-    /// Runs one Pulumi command that takes the stack's lock. The run is first recorded in SSM, so that any machine can identify the lock's
-    /// owner.
+    /// Runs one Pulumi command that locks the stack. While the command runs, a record in SSM says who started it. If the process dies, that
+    /// record tells the next run to unlock and repair the stack.
     /// </summary>
-    /// <param name="staysOnRecord">True to keep the stack marked as unfinished until a following command has finished.</param>
+    /// <param name="staysOnRecord">True to keep the SSM record after success, because this is one of several Pulumi commands that must all
+    /// finish.</param>
     public async Task WriteAsync(Func<Task> command, CancellationToken cancellation, bool staysOnRecord = false)
     {
         var earlier = (await RecordAsync(cancellation)).Runs;
@@ -174,8 +176,8 @@ internal sealed class ClusterStack : IDisposable
         }
         catch (Exception)
         {
-            // Keep this run listed in SSM, so that a later run can identify a lock that a crashed Pulumi left behind. A failure to write to
-            // SSM must not hide the original error.
+            // Pulumi failed, and may have left the stack locked. Keep this run's user, host and times in SSM, so that a later run can match
+            // them to the lock and remove it. If SSM fails too, report only Pulumi's error.
             var noting = NoteAsync([.. earlier.TakeLast(MostRuns - 1), own.EndedAt(_access.Clock.Now)]);
             await noting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
@@ -196,7 +198,10 @@ internal sealed class ClusterStack : IDisposable
         if (record.Home is null) await NoteAsync(record.Runs);
     }
 
-    /// <summary>Clears the recorded location of the state, so that any stack can use the cluster's name.</summary>
+    /// <summary>
+    /// Clears the SSM record of which Pulumi stack and backend own this cluster. While that record is set, Quorum refuses to deploy a
+    /// cluster of the same name from another stack.
+    /// </summary>
     public Task ForgetHomeAsync() => StackRecord.None.WriteAsync(Clients.Ssm, Settings);
 
     public void Dispose()

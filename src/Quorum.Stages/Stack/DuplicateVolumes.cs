@@ -80,8 +80,9 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
     private string RemedyFor(Conflict conflict) => conflict switch
     {
         { IsOnlyAnotherAttached: true } =>
-            $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
-            + $"and then delete {conflict.Own.VolumeId}; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
+            $"the stack's volume {conflict.Own.VolumeId} is detached, so check in EC2 which instance has {conflict.OtherIds}: "
+            + $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
+            + $"and then delete that unused volume; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings)}",
         { IsOwnUnknown: true } =>
             $"first check which volume has the slot's latest data, and untag all others. If that is {conflict.Own.VolumeId} (the oldest), "
             + $"run {Untag(conflict.OtherIds, settings)}",

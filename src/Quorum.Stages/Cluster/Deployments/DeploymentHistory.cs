@@ -13,7 +13,10 @@ internal sealed record HistoryEntry(int Number, DateTimeOffset At, string By, st
     /// <summary>The outcome of the run. Null if it is still running or was interrupted.</summary>
     public string? Result { get; init; }
 
-    /// <summary>The ids of the manifests (lists of settings and files) that were fully or partly deployed when the run stopped.</summary>
+    /// <summary>
+    /// What the cluster had after this deployment, whether or not it succeeded, as manifest ids. A manifest lists the settings and files of
+    /// one part of the cluster: the stack, the nodes, <c>cluster/</c> or Kibana.
+    /// </summary>
     public IReadOnlyList<string> Parts { get; init; } = [];
 
     /// <summary>The nodes' image, referenced by digest. Null if the run did not finish a roll.</summary>
@@ -34,7 +37,10 @@ internal sealed record RollbackPoint(string Roll, IReadOnlyDictionary<string, st
     /// <summary>The history number of the deployment that changed the nodes. Null if a release before 1.4.0 ran it.</summary>
     public int? Number { get; init; }
 
-    /// <summary>The version of each secure setting that the last deployment introduced. Kept even if the slots were rolled back.</summary>
+    /// <summary>
+    /// The secure settings that the last deployment gave the nodes, as names and SSM versions. A rollback uses this list to find the
+    /// settings that the deployment added.
+    /// </summary>
     public IReadOnlyDictionary<string, long> Secrets { get; init; } = new Dictionary<string, long>();
 
     /// <summary>True once the deployment, or its rollback, has updated every slot.</summary>

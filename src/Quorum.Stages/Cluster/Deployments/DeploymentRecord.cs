@@ -20,8 +20,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>Records that a roll has deployed this configuration to every node.</summary>
-    /// <param name="keepsRollback">True to keep blocking a commit that was rolled back earlier. Pass true if this checkout does not contain
-    /// that commit. The main branch may still contain it, and would otherwise deploy it again.</param>
+    /// <param name="keepsRollback">True if Deploy must continue to refuse a change that was rolled back earlier. For example, deploying a
+    /// branch that predates the bad change does not fix main, so the next push to main must not bring the change back.</param>
     public DeploymentRecord WithNodes(DeployedPart nodes, bool keepsRollback)
     {
         var isNew = nodes.Content != Deployed.Nodes?.Content;
@@ -40,7 +40,8 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>Records that a rollback to the given task definition revisions has started.</summary>
-    /// <param name="secrets">The secure settings that the rollback removes from the nodes, although they remain in SSM.</param>
+    /// <param name="secrets">The names and SSM versions of the secure settings that the reverted deployment added. They are still in SSM,
+    /// so they are recorded to keep the next deployment from adding them to the nodes again.</param>
     public DeploymentRecord WithRollback(RollbackPoint point, IReadOnlyDictionary<string, long> secrets)
     {
         var deployed = Deployed switch
@@ -61,8 +62,9 @@ internal sealed record DeploymentRecord(Deployed Deployed, DeploymentHistory His
     }
 
     /// <summary>
-    /// Records that a rolled-back secure setting was created again in SSM. Its version numbers then restart at 1, so the new value could
-    /// get the same number as the rolled-back value. To prevent a false match, the rolled-back version is recorded as 0.
+    /// Lets Deploy use a rolled-back secure setting again after a user has recreated it in SSM. Deploy recognizes the bad value by its
+    /// version number, but a recreated parameter reuses version numbers. This method therefore sets the bad version to 0, which matches no
+    /// value.
     /// </summary>
     public DeploymentRecord WithSecretStoredAgain(string setting)
     {

@@ -3,7 +3,10 @@ namespace Quorum.Cluster.Deployments;
 /// <summary>The kind of a deployed item. The member names are stored in the deployment history, so they must not change.</summary>
 internal enum ItemKind
 {
-    /// <summary>A build parameter, or a key of <c>InfraOptions</c>. Settings are recorded even if they have their default value.</summary>
+    /// <summary>
+    /// A build parameter or a key of <c>InfraOptions</c>. The deployment history stores its value, even if that is the default, to show
+    /// what changed between deployments.
+    /// </summary>
     Setting,
 
     /// <summary>A key of <c>NodeGroups</c>.</summary>
@@ -13,7 +16,7 @@ internal enum ItemKind
     /// <summary>A setting of <c>elasticsearch.yml</c>.</summary>
     NodeSetting,
 
-    /// <summary>The heap size or node attributes of a node group, which are derived from the profile's settings.</summary>
+    /// <summary>A deployed value that is stored in a node group's ECS task definition: the heap size or the node attributes.</summary>
     Task,
 
     /// <summary>Node properties that a rollback never changes, such as the node count, roles and instance type.</summary>
@@ -25,7 +28,10 @@ internal enum ItemKind
 /// <summary>One item of a deployment, such as a setting or a file.</summary>
 internal readonly record struct Item(ItemKind Kind, string Name)
 {
-    /// <summary>True if the item is derived from a setting. Such items are omitted from the change lists that users see.</summary>
+    /// <summary>
+    /// True for a value that Quorum calculates from the profile's settings, such as the heap size. A deployment's list of changes omits
+    /// such values, because it already shows the setting that changed.
+    /// </summary>
     public bool IsDerived => Kind is ItemKind.Task or ItemKind.Shape;
 }
 

@@ -16,7 +16,7 @@ internal sealed record ExpiringItem(string Kind, string What, DateTimeOffset? At
     /// <summary>True if an ordinary deployment renews the item when it is due, so a workflow can renew it automatically.</summary>
     public bool ByDeploy { get; init; }
 
-    /// <summary>The reason for the expiry, if it is not the item's age.</summary>
+    /// <summary>An optional reason to show in the expiry warning, for example that EC2 has scheduled an instance's retirement.</summary>
     public string? Why { get; init; }
 
     /// <summary>The verb that messages use for a future date and for a past date, such as "expires" and "expired".</summary>

@@ -16,8 +16,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
     private int _holds;
 
     /// <summary>
-    /// This run's identity as the holder of the cluster lock, for the code that runs a roll. That code only checks that the lock is still
-    /// held. It never acquires or releases the lock.
+    /// Lets a roll use the cluster lock that the current command already holds. With this identity, the roll only checks that the lock is
+    /// still held, and leaves acquiring and releasing it to the command.
     /// </summary>
     public LockOwner Lent
     {

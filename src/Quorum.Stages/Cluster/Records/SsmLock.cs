@@ -8,11 +8,10 @@ using LockText = Quorum.Roll.RollRecordText.LockText;
 
 namespace Quorum.Cluster.Records;
 
-/// <summary>
-/// Stores the cluster lock in one SSM parameter. SSM has no compare-and-set, so each write includes the parameter version that the writer
-/// read. A write is valid only if it became the very next version, and readers skip invalid writes. The parameter is never deleted, because
-/// SSM requires 30 seconds before a name is reused.
-/// </summary>
+/// <summary>Stores the cluster lock in one SSM parameter.</summary>
+/// <remarks>SSM has no compare-and-set, so the parameter's version numbers decide a race: if two runs read version 4 and both write, the
+/// run that creates version 5 gets the lock. Releasing the lock writes a "free" value, because a deleted parameter cannot be created again
+/// for 30 seconds.</remarks>
 internal sealed class SsmLock(RecordStore records)
 {
     private const int Tries = 3;
@@ -57,7 +56,8 @@ internal sealed class SsmLock(RecordStore records)
             if (written == version + 1) return new(true, next.Name, next.Heartbeat);
         }
         throw new TransientPortException(
-            $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: other runs keep overwriting the lock, so this run cannot write it");
+            $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "
+            + $"other runs are competing for the lock, and wrote it first in each of {Tries} attempts");
     }
 
     /// <returns>The last valid lock value, and the parameter's newest version (0 if the parameter does not exist).</returns>
@@ -67,8 +67,8 @@ internal sealed class SsmLock(RecordStore records)
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
 
-        // Find the newest valid version of the lock's SSM parameter. For example, if two runs both read version 4 and then write, version 5
-        // is valid and version 6 is not. If SSM no longer has version 5, version 6 is used until that lock expires.
+        // Go back through the SSM parameter's history to find who really holds the lock. The newest value may be from a run that lost a
+        // race: if two runs read version 4 and both write, the winner is in version 5 and the loser in version 6.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);

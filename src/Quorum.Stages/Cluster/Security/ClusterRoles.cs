@@ -49,10 +49,10 @@ public sealed record ClusterRole(string Name, string[] Cluster, IndexRights[] In
 }
 
 /// <summary>
-/// The Elasticsearch roles of Quorum's own users. They list individual actions, because most named privileges grant more than their name
-/// suggests. Elasticsearch matches an action name as a prefix, and accepts unknown actions. The end-to-end test <c>role-actions</c>
-/// verifies the roles on a real node.
+/// The Elasticsearch roles of Quorum's own users. They list individual actions, because most named privileges grant too much.
 /// </summary>
+/// <remarks>Take care when you add an action: Elasticsearch does not report a misspelled name, and also grants every action that begins
+/// with the name. The end-to-end test <c>role-actions</c> therefore verifies the roles on a real node.</remarks>
 public static class ClusterRoles
 {
     /// <summary>The pattern of the indices that Quorum creates for its test writes and test restores.</summary>
@@ -148,7 +148,8 @@ public static class ClusterRoles
                 "cluster:admin/snapshot/create", "cluster:admin/snapshot/delete", // for a temporary snapshot of a changed index
             ],
             [
-                // The drill refreshes the original index, so that recent writes are visible.
+                // RestoreDrill needs the refresh privilege to see a live index's latest writes when it compares that index with a restored
+                // copy.
                 new("*", [.. MonitoringIndices, "indices:data/read/*", "indices:admin/refresh"]),
                 new(OwnIndices, ["indices:admin/delete"]),
             ])),
@@ -156,7 +157,9 @@ public static class ClusterRoles
         (ClusterUse.Metrics, new("quorum_metrics", [.. Measuring, "cluster:admin/snapshot/get"], [])),
     ];
 
-    /// <summary>Returns the name of a login's purpose, such as <c>deploy</c>, as it appears in SSM paths and user names.</summary>
+    /// <summary>
+    /// Returns the short name of one of Quorum's own Elasticsearch logins, such as <c>deploy</c> for the user <c>quorum-deploy-a</c>.
+    /// </summary>
     public static string Of(ClusterUse use) => $"{use}".ToLowerInvariant();
 
     /// <summary>

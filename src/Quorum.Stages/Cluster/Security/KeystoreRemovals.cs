@@ -4,9 +4,8 @@ using Quorum.Secrets;
 namespace Quorum.Cluster.Security;
 
 /// <summary>
-/// Lists the secure settings that a user has removed, but whose SSM parameters cannot be deleted yet. ECS needs such a parameter until no
-/// service's task definition refers to it. New task definitions omit the listed settings. A setting no longer counts as removed once its
-/// parameter gets a new version.
+/// Tracks the secure settings that await deletion from SSM after <c>--keystore-remove</c>. New task definitions omit these settings, but
+/// ECS still needs the SSM parameters to start a task from an older definition. Storing a new value for a setting cancels its removal.
 /// </summary>
 internal sealed class KeystoreRemovals(SecretStore store, SecretNames names)
 {

@@ -3,10 +3,9 @@ using Quorum.Secrets;
 
 namespace Quorum.Cluster.Security;
 
-/// <summary>
-/// A superuser in the nodes' file realm, which works without the security index. Each certificate rotation replaces this user: the first
-/// roll adds the new user, and the second roll removes the old user. Every node therefore always accepts the current user.
-/// </summary>
+/// <summary>An emergency superuser that works without the security index, because it is in the nodes' file realm.</summary>
+/// <remarks>Replacing this user needs rolling restarts, so Quorum does it as part of a certificate rotation. One restart adds the new user
+/// to every node. Quorum then switches to that user, and the next restart removes the old user.</remarks>
 internal sealed class RescueLogin(SecretStore store, SecretNames names)
 {
     /// <summary>These are the values that Elasticsearch's own <c>pbkdf2</c> uses.</summary>
@@ -15,8 +14,8 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
     private const string Prefix = "quorum-rescue-";
 
     /// <summary>
-    /// Returns which emergency superusers a node must accept, such as 1 for <c>quorum-rescue-1</c>. During the first step of a certificate
-    /// rotation, a node accepts both the current user and the next user.
+    /// Returns the numbers of the emergency superusers that a node must accept, such as 1 for <c>quorum-rescue-1</c>. Quorum rotates this
+    /// user together with the certificates, so nodes briefly accept both user 1 and its successor, user 2.
     /// </summary>
     public static int[] Generations(TlsState state) =>
         state.Step == RotationStep.Trust ? [state.Certificates, state.Certificates + 1] : [state.Certificates];
@@ -58,8 +57,8 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
             var parameter = PasswordParameter(generation);
             var line = LineParameter(names, generation);
 
-            // Skip a user whose password hash is already in SSM, even if the password itself was lost. The nodes have loaded that hash, and
-            // would reject a new password.
+            // Do not generate a password if SSM already has a password hash for this emergency superuser. The nodes have loaded that hash,
+            // and would reject a new password.
             if (existing.Contains(line)) continue;
 
             if (await store.WriteSecretAsync(parameter, Passwords.Make(), overwrite: false, cancellation))
@@ -72,10 +71,7 @@ internal sealed class RescueLogin(SecretStore store, SecretNames names)
         return created;
     }
 
-    /// <summary>
-    /// Deletes the password of the emergency superuser that a certificate rotation has replaced. The password's hash is deleted separately,
-    /// with the old certificates.
-    /// </summary>
+    /// <summary>Deletes the previous emergency superuser's password from SSM, after a rotation has created a new user.</summary>
     public Task RetireAsync(TlsState state, CancellationToken cancellation) =>
         store.DeleteAsync(PasswordParameter(state.Certificates - 1), cancellation);
 

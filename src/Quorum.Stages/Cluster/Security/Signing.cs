@@ -30,11 +30,18 @@ internal sealed record Signing(DateTimeOffset At, DateTimeOffset Ends, DateTimeO
         return Of(ca with { Ends = ends });
     }
 
+    /// <summary>
+    /// Returns when a node's certificate expires. A node loads its certificate only at startup, so a node that started before the last
+    /// renewal still has an older certificate.
+    /// </summary>
     /// <param name="started">The node's start time, or null if it has not started yet.</param>
     public DateTimeOffset ExpiryFor(DateTimeOffset? started) => started < At ? Former?.ExpiryFor(started) ?? FormerEnds : Ends;
 
-    /// <summary>Returns the dates to record when the given certificates replace the current certificates.</summary>
-    /// <param name="starts">The start times of the nodes whose certificates are being renewed.</param>
+    /// <summary>
+    /// Returns the signing and expiry dates after a certificate renewal. The result also keeps the old certificates' dates, because each
+    /// node uses its old certificate until it restarts.
+    /// </summary>
+    /// <param name="starts">The nodes' start times, which show which certificate each node has loaded.</param>
     public Signing Then(CertificateLife stored, IReadOnlyList<DateTimeOffset?> starts)
     {
         var formerEnds = starts.Select(ExpiryFor).Append(stored.Ends).Min();

@@ -9,24 +9,26 @@ namespace Quorum.Secrets;
 [JsonConverter(typeof(JsonStringEnumConverter<RotationStep>))]
 public enum RotationStep
 {
-    /// <summary>Every node should trust the old and the new CA. The old CA's certificates are still in use.</summary>
+    /// <summary>
+    /// Step 1 of a CA rotation: the nodes restart to trust the new CA as well as the old CA. They keep their old certificates.
+    /// </summary>
     [JsonStringEnumMemberName("trust")]
     Trust,
 
-    /// <summary>Every node should present a certificate of the new CA. Both CAs are still trusted.</summary>
+    /// <summary>Step 2 of a CA rotation: the nodes restart with certificates from the new CA. They still trust both CAs.</summary>
     [JsonStringEnumMemberName("certificates")]
     Certificates,
 
-    /// <summary>No node should trust the old CA any more. SSM has only the new one.</summary>
+    /// <summary>Step 3 of a CA rotation: the nodes restart to stop trusting the old CA, which has been removed from SSM.</summary>
     [JsonStringEnumMemberName("distrust")]
     Distrust,
 }
 
 /// <summary>Records which certificates and CAs the task definitions refer to.</summary>
-/// <remarks>A task that starts while Quorum updates SSM still gets a key and a certificate that match. A renewal of a valid certificate
-/// keeps the key, and a rotation stores the new key and certificate under a new SSM path.</remarks>
-/// <param name="Trust">The number of CAs that have been added to the trust store. Each addition gives every slot a new revision.</param>
-/// <param name="Certificates">The generation of the slots' certificates: a number that each rotation increases.</param>
+/// <param name="Trust">A counter that increases whenever a trusted CA is added. Each increase gives every slot a new task
+/// definition.</param>
+/// <param name="Certificates">A counter that increases with each CA rotation. It is part of the certificates' SSM path, so a task that
+/// starts during a rotation cannot get an old key with a new certificate.</param>
 /// <param name="Step">The current step of a rotation, or null if no rotation is in progress.</param>
 /// <param name="Https">The id of the team's own certificate for port 9200, or null if that port uses the slots' certificates.</param>
 public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = null, string? Https = null)
@@ -39,13 +41,16 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
 
     public static TlsState First { get; } = new(1, 1);
 
-    /// <summary>The signing dates of the certificates. Null until they are first renewed or rotated.</summary>
+    /// <summary>
+    /// When the node certificates were signed, and when they expire. Null for a cluster's first certificates, whose dates Quorum derives
+    /// from the CA's creation time.
+    /// </summary>
     [JsonInclude]
     internal Signing? Signed { get; init; }
 
     /// <summary>
-    /// The signing dates of the certificates that a rotation is replacing. Set only during the rotation's second roll, and only if those
-    /// certificates were ever renewed.
+    /// The dates of the old node certificates while a CA rotation installs new ones. Nodes that have not restarted yet still use the old
+    /// certificates, so Quorum must know when those expire.
     /// </summary>
     [JsonInclude]
     internal Signing? FormerSigned { get; init; }
@@ -68,8 +73,8 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     internal CertificateLife? HttpsLife { get; init; }
 
     /// <summary>
-    /// A task definition label that changes whenever a trusted CA is added or removed. Earlier Quorum releases removed a CA without
-    /// restarting the nodes. Such nodes have an outdated label, so the next deployment restarts them.
+    /// A value in each task definition that changes whenever a trusted CA is added or removed. The change makes the next roll restart the
+    /// nodes, so that they load the new list of CAs.
     /// </summary>
     internal string TrustLabel => Certificates > 1 && Step is null or RotationStep.Distrust ? $"{Trust}{WithoutPreviousCa}" : $"{Trust}";
 
@@ -83,12 +88,12 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
         {
             return JsonSerializer.Deserialize<TlsState>(text, Json) is { Trust: > 0, Certificates: > 0 } state
                 ? state
-                : throw new JsonException("\"trust\" and \"certificates\" must be at least 1");
+                : throw new JsonException("its rotation counters \"trust\" and \"certificates\" must be at least 1");
         }
         catch (JsonException e)
         {
             throw new StageException(
-                $"The SSM parameter {path}/tls/state cannot be read: {e.Message}",
+                $"The SSM parameter {path}/tls/state has a damaged value: {e.Message}",
                 $"{SecretNames.RestorePreviousValue}, then {Advice.Again}",
                 e);
         }

@@ -34,8 +34,7 @@ internal sealed class ClusterReader(
     /// <inheritdoc cref="IElasticsearchPort.ReadSuppressionAsync"/>
     public async Task<ClusterSnapshot> ReadSuppressionAsync(ClusterSnapshot unread, bool withAllocation, CancellationToken cancellation)
     {
-        // If there is no master, do not read the shutdown records and settings. The requests would time out, and nothing could be cleaned
-        // up anyway.
+        // Without an elected master, requests for the shutdown records and the allocation setting would time out, so skip them.
         if (await client.WhyAwayAsync(cancellation) is not null) return unread;
 
         return unread with

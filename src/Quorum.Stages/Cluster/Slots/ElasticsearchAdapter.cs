@@ -34,8 +34,8 @@ public sealed class ElasticsearchAdapter(
     internal ShardNeeds? Needs { get; init; }
 
     /// <summary>
-    /// Looks up an address by slot name, and returns null if the slot has none. Set this if the address list does not have exactly one
-    /// entry for each slot of the roll.
+    /// An optional function that returns a slot's address from its name, or null if the slot has no address. Without this function, the
+    /// first node address is assumed to belong to the first slot, and so on.
     /// </summary>
     internal Func<string, CancellationToken, Task<Uri?>>? AddressOf { get; init; }
 
@@ -89,8 +89,8 @@ public sealed class ElasticsearchAdapter(
         }
         catch (Exception e) when (e is ElasticsearchException || (e is OperationCanceledException && timeout.IsCancellationRequested))
         {
-            // If this quick check fails, report that the cluster state has changed. The roll then does a full read, which reports any error
-            // that persists.
+            // After an error or a timeout, assume that the cluster state has changed. The roll then reads the full state again, and reports
+            // the error if it persists.
             return false;
         }
     }

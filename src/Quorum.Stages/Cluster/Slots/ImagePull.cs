@@ -46,7 +46,7 @@ public sealed class ImagePull(IAmazonECS ecs, string cluster, IClock clock)
         var failed = tasks.Where(task => task.End == InstanceTaskEnd.Failed).GroupBy(task => task.Reason, task => slots[task.Instance]);
         if (failed.Any())
             throw new RefusedPortException(
-                "the new image cannot be pulled, so this run stopped no slot: "
+                "the new image cannot be pulled, so this run stopped no slot. The pull failed on the EC2 instances of "
                     + string.Join("; ", failed.Select(each => $"{string.Join(", ", each)}: {each.Key}")));
         foreach (var slot in images.Keys.Except(tasks.Where(task => task.End == InstanceTaskEnd.Done).Select(task => slots[task.Instance])))
             progress.Report(new(

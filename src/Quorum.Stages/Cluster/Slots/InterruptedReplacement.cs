@@ -14,7 +14,8 @@ internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Poli
 
     public async Task FinishAsync(CancellationToken cancellation)
     {
-        // An outage of SSM must not keep a slot from starting.
+        // SSM records which instances the interrupted roll was replacing. If SSM cannot be read, assume none, so that the slots can still
+        // start.
         var replaced = await AwsFailures.OrElse(_ => [], () => StoppedForReplacementAsync(cancellation));
         if (replaced.Count == 0) return;
 
@@ -61,7 +62,7 @@ internal sealed class InterruptedReplacement(RollSite site, SpotSlots spot, Poli
             var instances = await site.Instances.ReadAsync(Present, cancellation);
             var services = (await site.Ecs.ReadAsync(Present, cancellation)).Slots;
 
-            // A slot keeps its previous instance if the roll was interrupted before it changed anything.
+            // Do not wait for a new instance if the slot still has its old one: the roll was interrupted before terminating that instance.
             return slots.All(slot => instances.OnlyOf(slot)?.Id is { } id
                 && !terminated.Contains(id)
                 && (id == services[slot].ReadyInstance || id == replaced[slot]));

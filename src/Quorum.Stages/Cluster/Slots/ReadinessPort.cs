@@ -7,15 +7,17 @@ using Quorum.Rollout;
 namespace Quorum.Cluster.Slots;
 
 /// <summary>
-/// Works around a problem in some Elasticsearch versions: restoring the global state closes every node's readiness port until another
-/// master is elected, which leaves the load balancer without healthy targets. The port stays open if the master has a file-based settings
-/// file, even an empty one.
+/// Works around an Elasticsearch bug by giving the nodes a <c>config/operator/settings.json</c> with no settings. Without that file, some
+/// versions close every node's readiness port when a snapshot's global state is restored. The load balancer then has no healthy targets.
 /// </summary>
 internal static class ReadinessPort
 {
     public const string Setting = "readiness.port";
 
-    /// <summary>The variable that makes the container's entry point write the file-based settings file.</summary>
+    /// <summary>
+    /// The environment variable that makes the container create <c>config/operator/settings.json</c>. Without that file, some Elasticsearch
+    /// versions close the readiness port when a snapshot's global state is restored.
+    /// </summary>
     public const string FileVariable = "QUORUM_FILE_SETTINGS";
 
     public static bool NeedsFile(ElasticsearchVersion version)
@@ -25,9 +27,11 @@ internal static class ReadinessPort
         return version >= firstAffected && version < firstFixed;
     }
 
-    /// <summary>Checks that restoring a snapshot's global state will not close the nodes' readiness ports.</summary>
-    /// <exception cref="StageException">A master-eligible node runs an Elasticsearch version that has this bug, and was deployed before
-    /// Quorum had a workaround.</exception>
+    /// <summary>
+    /// Guards against a bug in some Elasticsearch versions, which close every node's readiness port when a snapshot's global state is
+    /// restored.
+    /// </summary>
+    /// <exception cref="StageException">A master-eligible node runs an affected version without Quorum's workaround.</exception>
     public static async Task RequireSafeAsync(EcsClusterReader ecs, InfraOutputs infra, CancellationToken cancellation)
     {
         var masters = await ecs.ServicesAsync(infra.MasterEligible.Select(slot => slot.Name), cancellation);
@@ -41,8 +45,8 @@ internal static class ReadinessPort
             if (NeedsFile(version) && variables.Contains(Setting) && !variables.Contains(FileVariable))
                 throw new StageException(
                     $"On Elasticsearch {version}, restoring the global state would take every node "
-                        + "out of the load balancer. Nothing was changed.",
-                    $"deploy first, which gives the nodes a settings file that prevents this: {Advice.Deploy}, then {Advice.Again}");
+                        + "out of the load balancer, because a bug in that version closes the health check port. Nothing was changed.",
+                    $"deploy first, which automatically adds a workaround to the nodes: {Advice.Deploy}, then {Advice.Again}");
         }
     }
 }

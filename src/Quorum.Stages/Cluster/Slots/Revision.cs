@@ -62,7 +62,8 @@ internal sealed class Revision(TaskDefinition definition)
     }
 
     /// <summary>
-    /// Returns a copy with another slot's image. If both slots are in the same group, the heap and attributes are copied too.
+    /// Returns this task definition with another slot's image. Rollback uses this for a newly added slot, which has no previous image of
+    /// its own. Within one node group, the heap size and node attributes are copied too.
     /// </summary>
     public Revision Like(Revision other, bool isOfItsGroup)
     {
@@ -96,7 +97,8 @@ internal sealed class Revision(TaskDefinition definition)
     public Revision WithCertificates(TaskSecrets secrets, string slot) => WithParameters(secrets.For(slot), TaskSecrets.IsOfACertificate);
 
     /// <summary>
-    /// Replaces the team's secure settings. Quorum's own settings are kept, because they depend on the Elasticsearch version.
+    /// Returns this task definition with the given secure settings in place of the team's current ones. The secure settings that Quorum
+    /// itself adds are unchanged.
     /// </summary>
     public Revision WithSecrets(IEnumerable<KeyValuePair<string, long>> versions, InfraOutputs infra)
     {
@@ -118,8 +120,8 @@ internal sealed class Revision(TaskDefinition definition)
         variable is "QUORUM_TLS_TRUST" or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
 
     /// <summary>
-    /// Returns whether an environment variable may prevent an older Elasticsearch from starting. Such a variable is copied only between
-    /// task definitions of the same Elasticsearch version.
+    /// Returns true for an environment variable that only some Elasticsearch versions support. A rollback copies such a variable from the
+    /// current task definition to the previous one only if both use the same version.
     /// </summary>
     private static bool NeedsAVersion(string variable) =>
         variable is SlotBandwidth.Variable or ReadinessPort.Setting or ReadinessPort.FileVariable;

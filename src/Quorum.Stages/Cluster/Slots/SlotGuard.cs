@@ -73,7 +73,10 @@ public sealed class SlotGuard(StageContext context)
             $"ecs:DeleteService {slot}", () => context.Aws.Ecs.DeleteServiceAsync(request, cancellation), cancellation);
     }
 
-    /// <summary>Clears manual allocation exclusions of removed slots, because such an exclusion would halt the next roll.</summary>
+    /// <summary>
+    /// Deletes the names of removed slots from Elasticsearch's allocation exclusions. The next roll would otherwise assume that somebody is
+    /// still draining a node, and halt.
+    /// </summary>
     public static async Task LiftExclusionAsync(
         ProvisionedCluster cluster, IReadOnlyList<string> gone, CancellationToken cancellation)
     {

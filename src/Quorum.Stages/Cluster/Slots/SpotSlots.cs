@@ -53,7 +53,10 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
         return slots is [] ? outcome : outcome.Warn(Warning(slots.Select(slot => slot.Name)), NextStep);
     });
 
-    /// <summary>Returns a wrapper that switches an Auto Scaling group to On-Demand before terminating the group's instance.</summary>
+    /// <summary>
+    /// Wraps the EC2 adapter so that a terminated Spot instance is replaced by an On-Demand instance. The wrapper switches the Auto Scaling
+    /// group to On-Demand just before it terminates the instance.
+    /// </summary>
     public IInstancePort Before(IInstancePort port) => new Switching(this, port);
 
     private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)

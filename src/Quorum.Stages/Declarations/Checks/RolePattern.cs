@@ -26,7 +26,8 @@ internal static partial class RolePattern
     }
 
     /// <summary>
-    /// Returns a regular expression that excludes a pattern. For <c>logs-secret</c>, it matches every other <c>logs-*</c> index.
+    /// Returns an example for an error message: a regular expression that excludes some indices from a role. The example assumes that the
+    /// role should cover the name's prefix, so <c>logs-secret</c> gives "all of <c>logs-*</c> except <c>logs-secret</c>".
     /// </summary>
     private static string Without(string excluded)
     {

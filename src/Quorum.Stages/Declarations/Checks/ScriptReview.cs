@@ -5,7 +5,10 @@ using Quorum.Declarations.Known;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Validates a stored script. Elasticsearch does not compile the source until the script is used.</summary>
+/// <summary>
+/// Validates a stored script's fields. For a search template, it also checks the Mustache syntax, because Elasticsearch would report a
+/// syntax error only when the template is used.
+/// </summary>
 internal sealed class ScriptReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "script{}!";

@@ -27,7 +27,7 @@ internal sealed record Shape(string Noun, string Example, Func<JsonNode?, bool> 
         ["limit"] = new("whole number of at least -1", "a value such as 2", value => IsInteger(value, -1, int.MaxValue)),
     };
 
-    /// <summary>Whether this type is a list or an object. An error message then shows the field's name instead of its value.</summary>
+    /// <summary>True if the field must contain a list or an object, rather than a single value.</summary>
     private bool IsContainer => Noun.StartsWith("a ", StringComparison.Ordinal) || Noun == "an object";
 
     public static Shape Named(string name) => ByName[name];

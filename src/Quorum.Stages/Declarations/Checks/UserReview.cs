@@ -49,8 +49,9 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         {
             file.Refuse(
                 application,
-                "the field \"application\" has a value other than true, or is combined with the field \"read\"",
-                "write application: true without \"read\", and grant further permissions with the field \"roles\"");
+                "the field \"application\" accepts only the value true, and cannot be combined with the field \"read\"",
+                "for an application, write application: true and use \"roles\" instead of \"read\"; "
+                + "for any other user, delete \"application\"");
         }
 
         // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.

@@ -43,7 +43,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
 
     private string? Given(string name) => settings.GetValueOrDefault(Prefix + name);
 
-    /// <summary>Checks the order of the max_headroom values. An explicitly set watermark has no default headroom.</summary>
+    /// <summary>Checks that the disk watermarks' max_headroom values do not increase from low to high to flood_stage.</summary>
     private Problem? HeadroomProblem()
     {
         var given = Marks.Select(mark => Given(mark.Name + Headroom)).ToList();
@@ -56,7 +56,7 @@ internal sealed class WatermarkOrder(IReadOnlyDictionary<string, string> setting
         if (Fall(bytes)) return null;
 
         return new(
-            $"max_headroom would be {Shown(shown)}, which Elasticsearch rejects",
-            "set all three, with values that decrease from low to flood_stage");
+            $"Elasticsearch rejects the order of the disk watermarks' max_headroom values, including defaults ({Shown(shown)})",
+            "set max_headroom for all three watermarks, with values that decrease from low to flood_stage");
     }
 }

@@ -18,14 +18,18 @@ internal sealed class Scratch(RepairSite site, string index)
     public string SavedCopy => SavedCopyOf(index);
 
     /// <summary>
-    /// The name of the temporary index that combines the surviving shards with the lost shards' documents from the snapshot.
+    /// The name of the temporary index in which Quorum rebuilds a red index. It gets the healthy shards from the live index, and the lost
+    /// shards' documents from a snapshot.
     /// </summary>
     public string CompleteCopy => $"{Prefix}{Mark}-whole";
 
     /// <summary>The name of the snapshot of the surviving shards.</summary>
     public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
 
-    /// <summary>The name of the snapshot of the completed temporary index. This snapshot is restored over the damaged index.</summary>
+    /// <summary>
+    /// The name of the snapshot that holds the rebuilt and verified copy of a red index. Quorum restores this snapshot over the red index
+    /// to finish the repair.
+    /// </summary>
     public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
 
     private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
@@ -57,7 +61,8 @@ internal sealed class Scratch(RepairSite site, string index)
         if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
 
         throw new StageException(
-            $"The index repair stopped. Its temporary snapshot of {of} does not contain the shards that the repair expected.",
+            $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "
+            + $"Quorum took a temporary snapshot of {of}, but that snapshot did not save the expected shards.",
             $"check the cluster's current state with {Advice.Status}");
     }
 

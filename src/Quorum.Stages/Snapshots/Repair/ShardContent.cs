@@ -8,8 +8,8 @@ namespace Quorum.Snapshots.Repair;
 internal sealed class ShardContent(RepairSite site)
 {
     /// <summary>
-    /// Above this number of documents, shards copied by snapshot are compared only by count. Elasticsearch has already verified their
-    /// files, and reading every document would prolong the write block.
+    /// The most documents that the repair of a red index compares one by one with their copies. Above this limit, only the counts are
+    /// compared, because the repair blocks writes to the index while it compares.
     /// </summary>
     private const long MostCompared = 1_000_000;
 
@@ -29,8 +29,8 @@ internal sealed class ShardContent(RepairSite site)
     }
 
     /// <summary>
-    /// Compares shards with their snapshot copies by document id and version. This is enough because Elasticsearch has verified the copied
-    /// files. Only a write can cause a difference, and every write changes an id or a version.
+    /// Returns whether the given shards have the same documents in two indices, one of which was copied from the other by snapshot and
+    /// restore. Comparing ids and versions is enough: the copy was exact, and any later write changes an id or a version.
     /// </summary>
     public async Task<bool> AreSameAsync(string index, string other, int[] shards, CancellationToken cancellation)
     {
@@ -81,8 +81,8 @@ internal sealed class ShardContent(RepairSite site)
     }
 
     /// <summary>
-    /// Compares two indices on the bastion. This is for a repair that has no tunnel to the cluster. Such a repair replaces all shards, so
-    /// the indices are compared in full.
+    /// Compares two entire indices by checksums that the bastion host computes. Used when this machine has no tunnel to the cluster, and
+    /// therefore cannot read the documents itself.
     /// </summary>
     private async Task<bool> AreSameOnTheBastionAsync(string index, string other, CancellationToken cancellation)
     {

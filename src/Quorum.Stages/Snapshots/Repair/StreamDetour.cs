@@ -6,15 +6,18 @@ using Quorum.Snapshots.Choice;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Rolls a data stream over before a repair blocks its write index. Shippers retry an event after the 503 from a lost shard, but drop it
-/// after the 403 from a block or the 400 from a closed index.
+/// Keeps a data stream writable while Quorum restores lost shards of its write index. The restore blocks writes to that index, and log
+/// shippers drop events that a block rejects. This class therefore first rolls the stream over, so that new events go to a new index.
 /// </summary>
 internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string stream, Action<string> warn)
 {
     /// <summary>How long to wait for in-flight writes. A write waits one minute for its shard, unless the client sets more.</summary>
     private static readonly TimeSpan LongestWrite = TimeSpan.FromMinutes(5);
 
-    /// <returns>The index's data stream if its writes can go to another backing index, and otherwise null.</returns>
+    /// <summary>
+    /// Finds the data stream of a damaged backing index, so that a rollover can send new writes elsewhere during the repair.
+    /// </summary>
+    /// <returns>Null if the index has no data stream, or if the stream should not be rolled over.</returns>
     public static async Task<string?> FindAsync(ElasticsearchClient client, IndexSettings index, CancellationToken cancellation)
     {
         // A rollover does not redirect the writes of a time series data stream, which routes each document by its timestamp.
@@ -25,24 +28,28 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
         var (stream, backing) = streams.FirstOrDefault(each => each.Value.Contains(index.Name));
         if (stream is null) return null;
 
-        // If somebody has blocked or closed the write index, a rollover would wrongly make the stream writable again.
+        // Repair the index without rolling its data stream over if somebody has blocked or closed the write index. They meant to stop
+        // writes, and a new write index would accept writes again.
         var isShut = index.IsOn("index.blocks.write") || index.IsOn("index.verified_before_close");
         return isShut && backing[^1] == index.Name ? null : stream;
     }
 
-    /// <exception cref="StageException">Writes still go to the index.</exception>
+    /// <summary>Rolls the data stream over if necessary, and waits until the damaged backing index receives no more writes.</summary>
+    /// <exception cref="StageException">The writes did not stop in time, so the index cannot be repaired yet.</exception>
     public async Task OpenAsync(CancellationToken cancellation)
     {
         if (await SuccessorAsync(cancellation) is null) await RollOverAsync(cancellation);
         if (index.IsAllLost) await NoteRolloverAsync(cancellation);
 
-        // Writes that are already waiting for the lost shard still target this index. Let them finish before the block rejects them.
+        // Wait until pending writes to the damaged index have finished or timed out. Log shippers retry after a timeout, but would drop an
+        // event that is rejected by the write block that the repair sets next.
         var wait = site.WaitFor($"the last writes to {index.Name}", LongestWrite);
         if (await wait.UntilAsync(async () => !await site.Client.HasWritesUnderWayAsync(index.Name, cancellation), cancellation)) return;
 
         throw new StageException(
-            $"Clients are still writing to {index.Name} after {Durations.Text(LongestWrite)}, so its repair cannot begin.",
-            $"stop the clients that write directly to this backing index, and the clients whose writes have a long timeout, "
+            $"The lost shards of {index.Name} cannot be restored while clients are still writing to it. "
+            + $"Quorum waited {Durations.Text(LongestWrite)} for the writes to finish.",
+            $"stop the clients that write directly to this backing index, and those whose requests are still waiting for a lost shard, "
                 + $"then {Advice.Again}");
     }
 
@@ -57,22 +64,24 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
         try
         {
             var hasStarted = await site.Client.RollOverAsync(stream, cancellation);
-            if (!hasStarted) warn($"the new write index of {stream} has not started yet, so its shippers wait: {Advice.Status}");
+            if (!hasStarted)
+                warn(
+                    $"Quorum rolled data stream {stream} over to keep it writable during the restore, but the new write index "
+                    + $"has not started yet, so writes must wait. Check for unassigned shards: {Advice.Status}");
         }
         catch (ElasticsearchException refused) when (!refused.IsTemporary)
         {
             throw new StageException(
-                $"The repair stopped, because data stream {stream} cannot roll over to a new write index. "
-                    + $"Without a rollover, its shippers would drop events during the repair. Elasticsearch reports: {refused.Reason}",
+                $"The lost shards of {index.Name} were not restored, because data stream {stream} cannot roll over to a new write index. "
+                    + $"The restore blocks writes to the damaged index, so log shippers that still write there would drop events. "
+                    + $"Elasticsearch reports: {refused.Reason}",
                 new RepairAlternatives(site).WithoutRollover(index.Name, stream));
         }
     }
 
-    /// <summary>
-    /// Marks the damaged backing index as rolled over, using index settings that the repair keeps. The repair restores the index from a
-    /// snapshot taken before the rollover. Without the mark, its lifecycle policy would stall, and its retention period would start at its
-    /// creation instead of at the rollover.
-    /// </summary>
+    /// <summary>Records in a damaged backing index's settings that its data stream has rolled over.</summary>
+    /// <remarks>Restoring the index from an older snapshot erases Elasticsearch's own record of the rollover. The lifecycle policy would
+    /// then stall, and retention would start too early. Quorum carries these settings over to the restored index to prevent that.</remarks>
     private async Task NoteRolloverAsync(CancellationToken cancellation)
     {
         var today = await site.Client.DefinitionOfAsync(index.Name, cancellation);

@@ -7,8 +7,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>
-/// Builds and verifies the replacement for a damaged index, without changing that index. Surviving shards are copied by snapshot, so their
-/// files stay identical. Only the documents of lost shards pass through this machine.
+/// Rebuilds a red index under a temporary name and verifies the result, without changing the red index. Healthy shards are copied from the
+/// live index by snapshot and restore. Lost shards are filled, document by document, from an earlier snapshot.
 /// </summary>
 internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDefinition today, RepairSettings settings)
 {
@@ -50,12 +50,13 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         foreach (var shard in index.Lost) await RefillAsync(shard, cancellation);
         var replacement = await SaveAsync(complete, cancellation);
 
-        // Compare the surviving shards with their copies only at the end. This also catches a slow write that began before the index was
-        // blocked.
+        // Check that the rebuilt index still matches the live index's healthy shards. Do this last, to catch a slow write that reached the
+        // live index after those shards were copied.
         if (await _content.AreSameAsync(index.Name, complete, index.Surviving, cancellation)) return replacement;
 
         throw new StageException(
-            $"The surviving shards of {index.Name} changed while they were copied, so the repair stopped before it replaced the index.",
+            $"The lost shards of {index.Name} were not restored. Its healthy shards changed while they were copied "
+            + "to a replacement index, so Quorum kept the current index to avoid losing those writes.",
             $"stop the clients that write to the index, then {Advice.Again}");
     }
 
@@ -65,8 +66,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         var saved = await site.Client.DefinitionOfAsync(copy, cancellation);
         if (JsonNode.DeepEquals(saved.Mappings, today.Mappings)) return new(index.Snapshot.Snapshot, index.Name, copy);
 
-        // The index's mappings have changed since its snapshot, and restoring that snapshot would revert them. Apply the current mappings
-        // to the temporary copy, and take a snapshot of the copy to restore instead.
+        // Restoring the old snapshot over the damaged index would revert its mappings. Create an up-to-date snapshot to restore instead:
+        // the old data is already in a temporary index, so apply the current mappings there and snapshot that index.
         await site.Client.PutMappingsAsync(copy, today.Mappings, cancellation);
         return await SaveAsync(copy, cancellation);
     }
@@ -92,7 +93,8 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         var found = await SumAsync(complete, "comparing", Task.FromResult);
         if (!found.Matches(expected))
             throw new UnfaithfulCopyException(
-                $"the documents of shard {shard} differed after copying ({expected.Count} expected, {found.Count} read back)");
+                $"Quorum rebuilds a lost shard by copying its documents from the snapshot, but the documents of shard {shard} "
+                + $"differed after copying ({expected.Count} expected, {found.Count} read back)");
 
         Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
             _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
@@ -120,10 +122,15 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
         {
-            throw new UnfaithfulCopyException($"the current index refuses documents that are copied from the snapshot ({e.Type})");
+            throw new UnfaithfulCopyException(
+                "Quorum rebuilds a lost shard by copying its documents from the snapshot, "
+                + $"but the current index refuses documents from that snapshot ({e.Type})");
         }
     }
 }
 
-/// <summary>The lost shards' documents cannot be copied as they are.</summary>
+/// <summary>
+/// Thrown when the repair of a red index cannot copy documents exactly from the snapshot. Either Elasticsearch rejected a document, or the
+/// documents differed when they were read back.
+/// </summary>
 internal sealed class UnfaithfulCopyException(string why) : StageException(why, Advice.Docs("restore"));

@@ -23,8 +23,8 @@ internal sealed class IndexRestore(
     /// <exception cref="StageException">A shard cannot be restored.</exception>
     public async Task RunAsync(RestorePlan plan, CancellationToken cancellation)
     {
-        // A restored index rejoins its old aliases, and Quorum then removes it from those that other indices now use. Repeat that step for
-        // the indices that an interrupted run has restored.
+        // An interrupted run may have restored indices without correcting their aliases, so do that now. For example, if the alias shop has
+        // moved to another index since the snapshot, it must not also point to the restored index.
         var begun = plan.Indices.Except(plan.Pending).Select(RestoreSelection.NameOf).Distinct();
         if (!HasAliases) await AliasesOf(plan).SettleAsync([.. begun], cancellation);
 
@@ -46,7 +46,8 @@ internal sealed class IndexRestore(
         }
         catch (StageException)
         {
-            // Delete indices that never started. They would keep the cluster red, which prevents Deploy from adding nodes.
+            // The restore failed. Delete the indices that it created but could not start, because they would keep the cluster red and block
+            // the next Deploy.
             foreach (var index in await NeverStartedAsync(plan, cancellation))
                 await client.DeleteIndexAsync(index.As, cancellation);
             throw;

@@ -4,8 +4,8 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>
-/// The data that <c>--restore-replace</c> deletes before restoring: everything in this cluster that matches the requested names. Matching
-/// indices that the source cluster no longer has are deleted too, or their aliases would still point to them.
+/// The indices and data streams that <c>--restore-replace</c> deletes before restoring: all that match the requested names. For example,
+/// <c>logs-*</c> deletes <c>logs-1</c> even if the snapshot has no such index, so that no alias still points to old data.
 /// </summary>
 internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList<string> Streams)
 {

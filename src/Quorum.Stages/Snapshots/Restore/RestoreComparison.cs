@@ -51,7 +51,10 @@ internal sealed class RestoreComparison(
                 if (await ProveOneOfAsync(newest, kind, choice, progress, cancellation) is { } result) results.Add(result);
             }
 
-            if (results is []) throw new StageException("Each index that the drill chose was deleted during the drill.", Advice.Again);
+            if (results is [])
+                throw new StageException(
+                    "The drill verified nothing, because something else deleted, closed or replaced the indices that it was testing.",
+                    $"repeat the drill, which chooses its indices again: {Advice.Again}");
             if (wanted is null || results.Find(result => !result.IsCompared) is not { } busy) return results;
 
             throw new StageException(
@@ -217,15 +220,19 @@ internal sealed class RestoreComparison(
         }
     }
 
-    /// <param name="DiffersFrom">The name of the snapshot whose restored copy did not match the live index, so that the drill took and
-    /// tested a new snapshot. Null if the result is not from such a new snapshot.</param>
+    /// <summary>The result of test-restoring one index and comparing the copy with the live index.</summary>
+    /// <param name="DiffersFrom">The snapshot that was tried first, if the test had to be repeated with a new snapshot. This happens when
+    /// the first copy differs from the live index, usually because of later writes.</param>
     public sealed record Result(
         string Snapshot, string Index, IndexDigest Digest, TimeSpan Took, string? DiffersFrom = null)
     {
         /// <summary>The data stream that the index backs, or null.</summary>
         public string? Stream { get; init; }
 
-        /// <summary>The original's document counts before and after the snapshot, if only the counts could be compared.</summary>
+        /// <summary>
+        /// The live index's document counts before and after the snapshot, such as "100 and 120". Set when ongoing writes prevent an exact
+        /// comparison. The restored copy's count must then lie in this range.
+        /// </summary>
         public string? Between { get; init; }
 
         /// <summary>

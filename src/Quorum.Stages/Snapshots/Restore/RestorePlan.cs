@@ -133,7 +133,8 @@ public sealed class RestorePlan
     }
 
     /// <summary>
-    /// Returns true for an internal index that a full restore skips because it already exists. Even a new cluster has such indices.
+    /// Returns true for an internal index, such as <c>ilm-history-*</c>, that this cluster has already created for itself. A full restore
+    /// skips such an index instead of failing on the name conflict.
     /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
@@ -181,7 +182,7 @@ public sealed class RestorePlan
             if (requested.Count == 0) continue;
 
             yield return new(
-                $"{Listed(requested)} cannot be selected as an index, only as part of the feature state {feature.FeatureName}",
+                $"{Listed(requested)} is a system index, and can be restored only as part of the feature state {feature.FeatureName}",
                 Advice.To("RestoreData").With("--restore-features", feature.FeatureName));
         }
 
@@ -225,7 +226,7 @@ public sealed class RestorePlan
                 _ => beside,
             };
             var reason = Request.Replaces
-                ? "--restore-replace would not free these existing names"
+                ? "these names are taken by something that --restore-replace does not delete, such as an alias of another index"
                 : "a restore overwrites nothing, and these names already exist";
             yield return new($"{reason}: {Listed(taken)}", remedy);
             yield break;

@@ -101,7 +101,7 @@ public sealed record RestoreProof(string Index, IndexDigest Digest, string? Agai
 
     private static string VerdictOf(RestoreProof proof) => proof switch
     {
-        { Against: null } => "not compared, because the original is not available",
+        { Against: null } => "counted only, because there is no saved checksum or live original to compare with",
         { Same: false } => "different from the original",
         { Digest.Sha256: "" } => "with the original's document count",
         _ => "with the original's checksum",

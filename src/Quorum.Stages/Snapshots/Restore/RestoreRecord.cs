@@ -33,8 +33,8 @@ internal sealed record RestoreRecord(
     public Dictionary<string, int[]> Refilling { get; init; } = [];
 
     /// <summary>
-    /// The ids of the API keys that were valid before the security feature was restored, or null if unknown. Quorum's own keys are not
-    /// listed.
+    /// The ids of the API keys that were valid before the restore, except Quorum's own keys. Null if unknown. Restoring the security index
+    /// can make revoked keys valid again, and Quorum uses this list to find them.
     /// </summary>
     public string[]? WorkingKeys { get; init; }
 
@@ -50,9 +50,8 @@ internal sealed record RestoreRecord(
     public string[]? Indices { get; init; }
 
     /// <summary>
-    /// Tracks which aliases a resumed restore must leave alone. A restore works through its snapshots in order, and sets up the aliases of
-    /// each snapshot's indices. This array names the last snapshot for which that is done. An earlier Quorum release listed all such
-    /// snapshots.
+    /// The name of the last snapshot whose restored indices have had their aliases set up. A restore from several snapshots resumes that
+    /// work at the next snapshot. This is an array only for compatibility with an earlier Quorum release.
     /// </summary>
     public string[] WithAliases { get; init; } = [];
 
@@ -70,8 +69,10 @@ internal sealed record RestoreRecord(
     public bool HasAliasesOf(string snapshot, IEnumerable<string> order) =>
         SnapshotsUntil is null || order.SkipWhile(each => each != snapshot).Any(WithAliases.Contains);
 
-    /// <summary>Returns true if a system index of an Elasticsearch feature was lost again after this restore had recovered it.</summary>
-    /// <param name="recorded">The snapshot that the unfinished restore was using.</param>
+    /// <summary>
+    /// Returns true if an interrupted restore had already recovered a system index, but that index has since lost a shard again.
+    /// </summary>
+    /// <param name="recorded">The snapshot that the interrupted restore was using.</param>
     public bool IsLostAgain(
         string[] features, RestoreSite site, SnapshotContent recorded, IEnumerable<SnapshotContent> all)
     {

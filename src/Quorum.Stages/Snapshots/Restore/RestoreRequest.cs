@@ -70,7 +70,11 @@ public sealed partial record RestoreRequest(
         if (before is not null && request.Before is null)
             problems.Add(new("RestoreBefore", before, "expected a time with its zone, e.g. 2027-01-31T14:05Z or 2027-01-31T15:05+01:00"));
         if (replaces && from is null)
-            problems.Add(new("RestoreReplace", "true", "works only with another cluster's snapshots, so add --restore-from"));
+            problems.Add(new(
+                "RestoreReplace",
+                "true",
+                "works only with another cluster's snapshots, so add --restore-from CLUSTER. To restore an existing index "
+                + "from this cluster's snapshots, use --restore-prefix instead, which gives the copy a new name"));
         if (replaces && prefix is not null) RefusePrefix("cannot be combined with RestoreReplace, which keeps the original names");
 
         Expect(

@@ -54,8 +54,8 @@ public static partial class RestoreSelection
     }
 
     /// <summary>
-    /// Returns the snapshots that match the request, best first. If the request specifies a snapshot name or prefix, snapshots taken by an
-    /// Elasticsearch version that is too new for this cluster are sorted last.
+    /// Returns the snapshots that match the restore request, in order of preference. Newer snapshots generally come first, and Quorum's
+    /// temporary snapshots come after regular ones.
     /// </summary>
     internal static List<SnapshotContent> Candidates(
         IReadOnlyList<SnapshotContent> all, RestoreRequest request, ElasticsearchVersion oldest)
@@ -80,7 +80,7 @@ public static partial class RestoreSelection
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
-            yield return $"the snapshot has no index or data stream {pattern}; it has: {Listed(present)}";
+            yield return $"the snapshot has no regular index or data stream {pattern}; it has: {Listed(present)}";
         }
 
         foreach (var feature in request.Features.Except(Features(snapshot)))
@@ -131,8 +131,8 @@ public static partial class RestoreSelection
     }
 
     /// <summary>
-    /// Throws if any of the snapshots contains user data. This is called when a restore of the entire cluster has found no full snapshot.
-    /// The error advises restoring index by index instead.
+    /// Stops a restore of the entire cluster when the user's data is only in snapshots that cover part of the cluster. The error advises
+    /// restoring index by index. Does nothing if those snapshots hold no user data.
     /// </summary>
     private static void RequireNoData(List<SnapshotContent> partial)
     {
@@ -140,8 +140,8 @@ public static partial class RestoreSelection
         if (held.Count == 0) return;
 
         throw new StageException(
-            "Nothing was changed: no snapshot in the repository both covers the entire cluster and contains data. "
-                + $"Other snapshots hold {Listed(held.Order(StringComparer.Ordinal))}.",
+            "Nothing was changed: a full restore needs one snapshot with all of your indices, and the repository has none. "
+                + $"Snapshots of parts of the cluster hold {Listed(held.Order(StringComparer.Ordinal))}.",
             $"restore each index from the newest snapshot that holds it: {Advice.Again.With("--restore-indices", "*")}");
     }
 

@@ -66,7 +66,7 @@ public sealed partial class RestoreSource
     /// <summary>Identifies the bucket and the folder.</summary>
     internal string Key { get; }
 
-    /// <summary>Returns the <see cref="Key"/> of a source, without checking that the nodes can read the source.</summary>
+    /// <summary>Returns a short hash that identifies a snapshot location, such as the bucket and folder in <c>--restore-from</c>.</summary>
     internal static string KeyOf(string from)
     {
         var place = SourcePlace.Parse(from)!;
@@ -191,7 +191,8 @@ public sealed partial class RestoreSource
         var again = Advice.Again.With(option, "moved/");
         throw new StageException(
             $"This checkout has no snapshots of a local cluster named {cluster}.{choices}",
-            $"correct the name and run again; or copy that cluster's snapshots to {ownFolder}/moved, then {again}");
+            $"correct the name and run again; or, if you have the snapshot repository of {cluster} elsewhere, "
+            + $"copy its files to a new folder such as {ownFolder}/moved, then {again}");
     }
 
     [GeneratedRegex(@"(?<=-\d{12}-)[a-z]{2}(-[a-z]+)+-\d+\z")]

@@ -24,8 +24,11 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         return _working;
     }
 
-    /// <summary>Invalidates the revived keys. Call this method after the restore, while the snapshot's users still exist.</summary>
-    /// <param name="recorded">What <see cref="NoteAsync"/> returned, in this run or in an interrupted one.</param>
+    /// <summary>
+    /// Invalidates the revoked API keys that a restore of the security index has made valid again. Call this method before deleting any
+    /// restored user, because it looks up the keys' owners.
+    /// </summary>
+    /// <param name="recorded">The ids of the keys that were valid before the restore, or null if unknown.</param>
     /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
     /// <returns>Warnings.</returns>
     public async Task<List<string>> InvalidateRevivedAsync(
@@ -35,18 +38,18 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
         var working = (await OthersKeysAsync(cancellation)).Where(key => key.WorksAt(now)).ToList();
         var revived = working.FindAll(key => worked?.Contains(key.Id) != true);
 
-        // If an API key is in this cluster's own snapshot but was not valid just before the restore, somebody must have invalidated it.
-        // Elasticsearch's list of invalidated keys is less reliable, because keys disappear from it after a week.
+        // Find the API keys to invalidate again. With this cluster's own snapshot, any key that works now but did not work just before the
+        // restore had been revoked.
         var knowsAll = isOfThisCluster && worked is not null;
         var revoked = knowsAll ? revived : await KnownRevokedAsync(revived, cancellation);
         await superuser.InvalidateApiKeysAsync(revoked.ConvertAll(key => key.Id), cancellation);
 
         var lost = (worked ?? []).Except(working.Select(key => key.Id));
         var warnings = new List<string>();
-        Warn("the snapshot lacks these API keys, so they no longer work", lost.Select(NameOfLost));
+        Warn("the snapshot lacks these API keys, so they no longer work and must be created again", lost.Select(NameOfLost));
         Warn("the restore made these revoked API keys valid, so Quorum has invalidated them again", revoked.Select(NameOf));
         Warn(
-            "these API keys were restored and are valid; invalidate any that were revoked after the snapshot",
+            "a restore can make revoked API keys valid again. Review these restored keys, and invalidate any that should not work",
             revived.Except(revoked).Select(NameOf));
         return warnings;
 
@@ -58,8 +61,8 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
     }
 
     /// <summary>
-    /// Returns the restored API keys to invalidate: keys that were listed as invalidated before the restore, and keys owned by users that
-    /// Quorum manages, because Quorum may have revoked those users' access since the snapshot.
+    /// Chooses which restored API keys to invalidate when Quorum cannot tell exactly which had been revoked. Returns the keys that
+    /// Elasticsearch listed as revoked before the restore and, as a precaution, those owned by users that Quorum manages.
     /// </summary>
     private async Task<List<ApiKeyInfo>> KnownRevokedAsync(List<ApiKeyInfo> keys, CancellationToken cancellation)
     {
@@ -77,5 +80,5 @@ internal sealed class RestoredKeys(ElasticsearchClient superuser, DateTimeOffset
 
     private string NameOfLost(string id) => _before.Where(key => key.Id == id).Select(NameOf).FirstOrDefault(id);
 
-    private static string NameOf(ApiKeyInfo key) => $"{key.Name} of {key.Username} ({key.Id})";
+    private static string NameOf(ApiKeyInfo key) => $"{key.Name} (id {key.Id}, owned by Elasticsearch user {key.Username})";
 }

@@ -29,13 +29,14 @@ internal sealed class RestoredLogins(
     private JsonObject _roles = [];
 
     /// <summary>
-    /// The SSM parameter in which the user supplies the superuser's password from the time of the snapshot. The bastion has permission to
-    /// read this parameter.
+    /// The SSM parameter in which an operator can store the password that <c>elastic</c> had when the snapshot was taken. Restoring the
+    /// security index brings that old password back, so Quorum may need it to log in.
     /// </summary>
     private string SnapshotPasswordParameter => names.UserPassword("elastic-of-snapshot");
 
     private Remedy StoreIt =>
-        $"find the elastic-password value from the time of the snapshot (aws ssm get-parameter-history), "
+        $"let Quorum log in with the old password: find the value that {names.ElasticPassword} had "
+        + $"at the time of the snapshot (aws ssm get-parameter-history), "
         + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Again}";
 
     /// <exception cref="StageException">Restoring the users could lock Quorum out. The nodes have no rescue login (a user that a restore
@@ -48,7 +49,8 @@ internal sealed class RestoredLogins(
             throw new StageException(
                 "The snapshot may have a different password for the user elastic, so restoring it could lock everybody out. "
                     + "Nothing was changed.",
-                $"before you repeat the restore, give the nodes a rescue login (an emergency superuser that a restore does not change): "
+                $"deploy before you repeat the restore. The nodes have no working rescue login "
+                + $"(an emergency superuser that a restore does not change), and a deployment adds it if it is missing: "
                     + $"{Advice.Deploy}\nor {StoreIt}");
     }
 
@@ -97,12 +99,14 @@ internal sealed class RestoredLogins(
 
         throw new StageException(
             "The users were restored, but Elasticsearch now rejects every password that SSM has for the user elastic.",
-            $"{StoreIt}\nif that password is lost, create a new password and store it in that parameter instead. "
-                + $"To create it, run this on a node: elasticsearch-reset-password -u elastic");
+            $"{StoreIt}\nif the old password is lost, reset the password and store the new one in {SnapshotPasswordParameter}. "
+                + $"To reset it, run this on a node: elasticsearch-reset-password -u elastic");
     }
 
-    /// <param name="isOfThisCluster">False when another cluster took the snapshot.</param>
-    /// <param name="isOlderThanSnapshot">Returns true if an SSM parameter was last changed before the snapshot.</param>
+    /// <summary>Makes Elasticsearch's users match the logins in SSM again, after a restore has reverted the security index.</summary>
+    /// <param name="isOfThisCluster">False when another cluster took the snapshot. That cluster's logins then get new passwords.</param>
+    /// <param name="isOlderThanSnapshot">Tests whether a password in SSM predates the snapshot. A person may have changed such a password
+    /// since, so it is not reapplied.</param>
     /// <returns>Warnings.</returns>
     public async Task<IReadOnlyList<string>> PutBackAsync(
         bool isOfThisCluster, Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
@@ -114,13 +118,18 @@ internal sealed class RestoredLogins(
 
         var warnings = new List<string>();
         var people = isOfThisCluster ? await PeopleAsync(isOlderThanSnapshot, cancellation) : [];
-        if (people.Count > 0) warnings.Add($"these people now have their password from the time of the snapshot: {Words.List(people)}");
+        if (people.Count > 0)
+            warnings.Add(
+                $"tell these people to log in with their password from the time of the snapshot: {Words.List(people)} "
+                + "(Quorum adds -a or -b to each person's user name)");
 
         var lacking = await PutBackUsersAsync(accounts.Keys, people, cancellation);
         if (lacking.Count > 0)
-            warnings.Add($"the snapshot lacks the users {Words.List(lacking)}: repeat the commands that created them");
-        // A restored login whose main SSM parameter is missing may have been removed since the snapshot. But if its separate password
-        // parameter still exists, the login was not removed, so leave it alone.
+            warnings.Add(
+                $"the restore deleted the users {Words.List(lacking)}, because the snapshot lacks them. NAME-a and NAME-b belong to "
+                + "the login NAME: repeat the command that created each login (Deploy for a login in cluster/users.yml)");
+        // Handle the restored logins that SSM no longer knows. Skip a login whose password is still in SSM, because removing the login
+        // would have deleted that password too.
         var left = (await accounts.ListAsync(cancellation)).Select(account => account.Name).ToList();
         foreach (var stranger in strangers.ExceptBy(left, account => account.Name))
             warnings.Add(await SettleAsync(accounts, stranger, isOfThisCluster, cancellation));
@@ -134,7 +143,10 @@ internal sealed class RestoredLogins(
         return [.. warnings, .. accounts.Keys.Warnings];
     }
 
-    /// <summary>Handles a login that is in the snapshot but not in SSM. The login is removed or gets a new password.</summary>
+    /// <summary>
+    /// Handles a restored login for which this cluster has no credentials in SSM. An enabled login from another cluster gets a new
+    /// password. Any other such login had been removed or disabled on purpose, and is deleted.
+    /// </summary>
     /// <returns>A message that reports what happened to the login.</returns>
     private static async Task<string> SettleAsync(
         ClusterAccounts accounts, Account stranger, bool isOfThisCluster, CancellationToken cancellation)
@@ -146,8 +158,8 @@ internal sealed class RestoredLogins(
             return $"the login {stranger.Name} was not restored, because it had been {fate}";
         }
 
-        // The other cluster may have declared this login in its users.yml. Clear the "declared" flag, because this cluster's users.yml may
-        // not list the login. If it does, applying the file sets the flag again.
+        // This login comes from another cluster's snapshot, so do not mark it as managed by this cluster's users.yml. If users.yml lists
+        // the login, applying that file adds the mark.
         await accounts.EnsurePasswordAsync(stranger with { Declared = false }, cancellation);
         var secrets = stranger.Key is { IsWanted: true } ? "password and API key" : "password";
         return $"the login {stranger.Name} was restored from another cluster, with its permissions and a new {secrets}; "
@@ -155,9 +167,8 @@ internal sealed class RestoredLogins(
     }
 
     /// <summary>
-    /// Returns the human users who keep their password from the snapshot. They may have chosen that password themselves, while SSM has only
-    /// their initial password, which other people have seen. A user whose login was rotated or recreated after the snapshot is not
-    /// returned, and gets the password in SSM.
+    /// Returns the people whose restored password must be left alone. After a restore, Quorum normally resets each password to its value in
+    /// SSM. But people can change their own password, and SSM has only their initial one.
     /// </summary>
     private async Task<List<string>> PeopleAsync(Func<string, Task<bool>> isOlderThanSnapshot, CancellationToken cancellation)
     {
@@ -171,9 +182,9 @@ internal sealed class RestoredLogins(
         return people;
     }
 
-    /// <param name="people">These users keep the snapshot's password.</param>
-    /// <returns>The users that the restore removed and that Quorum could not recreate. Quorum keeps their definitions only in memory during
-    /// a restore, so an interruption loses them.</returns>
+    /// <summary>Recreates the users and roles that Quorum manages after a restore, and resets each password to its value in SSM.</summary>
+    /// <param name="people">The users whose password is not reset, because they may have chosen it themselves.</param>
+    /// <returns>The users that the restore deleted and that Quorum could not recreate, which can happen after an interrupted run.</returns>
     private async Task<IReadOnlyList<string>> PutBackUsersAsync(AccountKeys keys, List<string> people, CancellationToken cancellation)
     {
         await PutBackRolesAsync(cancellation);

@@ -7,8 +7,8 @@ namespace Quorum.Snapshots.Restore;
 /// <param name="Folder">The folder without leading or trailing slashes. It is empty for the root of the bucket.</param>
 internal sealed partial record SourcePlace(string? Name, string Folder, string? Region)
 {
-    public const string Expected = "a cluster's name, or BUCKET/FOLDER/@REGION "
-        + "(e.g. my-backups/prod/@eu-west-1), or a folder in this cluster's own bucket, e.g. moved/";
+    public const string Expected = "a cluster's name in lower case; or BUCKET/FOLDER/@REGION, where @REGION is optional "
+        + "(e.g. my-backups/prod/@eu-west-1); or a lower-case folder in this cluster's own bucket, with a final slash, e.g. moved/";
     /// <returns>Null if the text is not a valid location.</returns>
     public static SourcePlace? Parse(string text)
     {

@@ -9,8 +9,8 @@ using Quorum.Stack.Graph;
 namespace Quorum.Stack.Balancer;
 
 /// <summary>
-/// Stops a plan that replaces the clients' load balancer. The new load balancer has the same name, so Pulumi must first delete the old
-/// listener and load balancer. If an endpoint service uses the load balancer, AWS refuses to delete it, and it is left without a listener.
+/// Prevents a stack update from accidentally replacing the load balancer. A replacement cuts off all clients, because Pulumi must delete
+/// the old load balancer before it creates the new one.
 /// </summary>
 internal static class BalancerGuard
 {
@@ -48,7 +48,8 @@ internal static class BalancerGuard
             step is { Name: Name, Operation: OperationType.Update } ? step with { Operation = OperationType.Replace } : step;
     }
 
-    /// <exception cref="StageException">The plan replaces the balancer, and that cannot succeed or is not allowed.</exception>
+    /// <exception cref="StageException">The plan replaces the load balancer without <c>--allow balancer</c>. Also thrown despite that
+    /// option if a PrivateLink endpoint service uses the load balancer, because AWS would refuse the deletion.</exception>
     public static void Require(IReadOnlyList<PlannedStep> plan, ResourceGraph stack, Consent consent)
     {
         var replaced = plan.Where(step => step.Operation == OperationType.Replace).Select(step => step.Name).ToList();
@@ -58,11 +59,12 @@ internal static class BalancerGuard
             throw new StageException(
                 $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. "
                     + $"The update would fail after deleting the listener. All clients would be cut off.",
-                $"undo the change to the load balancer's subnets, in the settings or in the account, then {Advice.Again}\n"
-                    + "to replace the load balancer, first delete the VPC endpoints, "
-                    + "and deploy the previous settings with \"endpointPrincipals\" removed, which deletes the endpoint service. "
-                    + "Deploy your change after that");
-        // If the entire cluster moves to another VPC, the user must already confirm that move with --allow, so do not ask twice.
+                $"the usual cause is a change to its subnets, in your settings or in AWS; undo that change, then {Advice.Again}\n"
+                    + "or replace the load balancer in three steps: (1) have the clients' VPC endpoints for that service deleted; "
+                    + "(2) deploy without your change and without \"endpointPrincipals\", which deletes the endpoint service; "
+                    + "(3) deploy your change");
+        // A move to another VPC may replace the load balancer without --allow balancer, because another check requires consent for the
+        // entire move.
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
         throw new StageException(

@@ -27,8 +27,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private string? _obstacle;
 
     /// <summary>
-    /// The cluster settings to deploy while the load balancer is still attached to the zone that the cluster is leaving. They keep that
-    /// zone's subnet, but not its NAT gateway, which the load balancer does not need.
+    /// Quorum's settings for the first stack update when the cluster leaves an availability zone. They keep that zone's subnet, because
+    /// Quorum detaches the load balancer from the subnet only after this update.
     /// </summary>
     public QuorumSettings Kept => (_leaving, _zone) switch
     {
@@ -38,8 +38,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     };
 
     /// <summary>
-    /// The cluster settings for Pulumi's preview. Leaving a zone takes two stack updates, and these settings make a single preview show the
-    /// changes of both.
+    /// Quorum's settings for Pulumi's preview. When the cluster leaves an availability zone, that zone's subnet is deleted by a separate,
+    /// second stack update. These settings make the preview include that deletion.
     /// </summary>
     public QuorumSettings Previewed => CanBeRemoved ? KeptOnlyInTheBalancer : Kept;
 
@@ -71,7 +71,8 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         if (!CanBeRemoved) return false;
 
         stack.Log.Report(BalancerGuard.Name, "leaving the previous zone", Words.List(_leaving));
-        // Save a note in the stack first. If this process is killed, the note makes the next run refresh the load balancer's state.
+        // The next call changes the load balancer without Pulumi. First mark it as outdated in the Pulumi state, so that the next run
+        // refreshes it if this process is killed.
         await stack.NoteForRepairAsync([], [_balancer!.Urn], cancellation);
         _obstacle = await AwsFailures.OrElse(Failed, () => RemoveAsync(clock));
         await new SavedRefresh(stack, cancellation).SettleAsync(adopted: []);
@@ -100,7 +101,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         var warning = $"the load balancer keeps the subnet {Words.List(_leaving)} in the availability zone that the cluster is leaving, "
             + $"because {_obstacle}. "
-            + $"Each deployment tries again to remove the subnet; see {Advice.Docs("zone-lost")}";
+            + $"The unused subnet does no harm, and each deployment tries again to remove it; see {Advice.Docs("zone-lost")}";
 
         // Log the warning as well as returning it for the summary. The stack update that removes drained slots prints no summary, so the
         // user would otherwise miss the warning.
@@ -129,7 +130,9 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
         if (_leaving is [] || BalancerGuard.ServiceIn(stack.State.Graph)?.Id is not { } service) return null;
 
         var endpoints = await Client.EndpointsOfAsync(service);
-        return endpoints is [] ? null : $"AWS cannot remove a subnet while VPC endpoints are connected ({Words.List(endpoints)})";
+        return endpoints is []
+            ? null
+            : $"AWS cannot remove a subnet while clients' VPC endpoints are connected to the load balancer ({Words.List(endpoints)})";
     }
 
     /// <inheritdoc cref="CompareWithAwsAsync"/>

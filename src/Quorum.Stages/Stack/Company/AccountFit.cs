@@ -29,10 +29,13 @@ internal sealed class AccountFit(QuorumSettings settings, IAmazonEC2 ec2, Func<I
 
         Remedy remedy = string.Join('\n', misfits.Select(misfit => misfit.Ask));
         var names = misfits.Select(misfit => misfit.Name).OfType<string>().ToList();
-        if (names.Count > 0) remedy = remedy.Then($"if that is done already: {settings.Consent.Allowing(names.Distinct())}");
+        if (names.Count > 0)
+            remedy = remedy.Then(
+                $"Quorum cannot detect every fix; if you have solved the problem, skip the check: "
+                + $"{settings.Consent.Allowing(names.Distinct())}");
 
         var problems = misfits.Select(misfit => $"{Environment.NewLine}  {misfit.Problem}");
-        throw new StageException($"The cluster would not work in this account:{string.Concat(problems)}", remedy);
+        throw new StageException($"The cluster may not work in this account:{string.Concat(problems)}", remedy);
 
         // Skip a check if the caller lacks the read permissions for it, so that restricted IAM roles, such as the role for pull requests,
         // still work.

@@ -27,7 +27,7 @@ internal static class AmiFit
         if (rootGiB > Part.RootVolumeGiB)
         {
             var problem = $"{id} needs a root volume of {rootGiB} GiB, but the launch templates specify {Part.RootVolumeGiB} GiB";
-            misfits.Add(new(problem, "ask for a smaller AMI, or enlarge the volume with a Pulumi transformation in infra/", "root-volume"));
+            misfits.Add(new(problem, "use a smaller AMI, or enlarge the volume with a Pulumi transformation in infra/", "root-volume"));
         }
 
         var encrypted = (image.BlockDeviceMappings ?? []).Where(device => device.Ebs is { Encrypted: true, SnapshotId: not null });

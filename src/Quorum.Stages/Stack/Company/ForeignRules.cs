@@ -20,7 +20,7 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
 
     private const int AllPorts = -1;
 
-    /// <summary>Reads the undeclared rules. Errors are translated by <see cref="AwsFailures.Classify"/>.</summary>
+    /// <summary>Reads the inbound rules that were added to the cluster's security groups outside the Pulumi stack.</summary>
     public static async Task<ForeignRules> ReadAsync(IAmazonEC2 ec2, ResourceGraph stack, CancellationToken cancellation)
     {
         var groups = stack.OfType(AwsTypes.SecurityGroup).Where(group => group.Id is not null).ToDictionary(group => group.Id!);

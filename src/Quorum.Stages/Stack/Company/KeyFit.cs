@@ -17,8 +17,8 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
     private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
 
     /// <summary>
-    /// Checks the configured KMS key. A key that cannot be inspected is also reported as a problem: if it turned out to be unusable, no
-    /// slot could launch a replacement instance.
+    /// Checks that the cluster may use the configured KMS key. A key whose policy cannot be read also counts as a problem, because the risk
+    /// is high: the key encrypts the root volumes, so no instance can launch without it.
     /// </summary>
     public async Task<List<AccountProblem>> OfGivenAsync(string key)
     {
@@ -42,8 +42,8 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
         if (problems.Count == 0) return [];
 
         var statementByLine = KeyPermissions.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
-        problems.Add($"the following key policy has everything that the cluster needs:{Environment.NewLine}  {statementByLine}");
-        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add these statements to its policy", Name)];
+        problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {statementByLine}");
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", Name)];
     }
 
     /// <summary>
@@ -61,8 +61,8 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
             return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
 
         var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
-        var fix = $"set \"kmsKey\": \"own\" in InfraOptions, so that Quorum creates a key; "
-            + $"or set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
+        var fix = $"to have Quorum create a key for this cluster, set \"kmsKey\": \"own\" in InfraOptions; "
+            + $"or, to use the account's key, set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
         return [new(problem, fix, Name)];
     }
 
@@ -97,7 +97,7 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
 
     private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
         policy.Lacks(needed, caller, logGroup) is [_, ..] actions
-            ? [$"{refusal}: the key policy lacks {Words.List(actions)} from the required statement {needed.Because}"]
+            ? [$"{refusal}: the key policy lacks {Words.List(actions)} (Sid {needed.Because} in the policy that Quorum recommends)"]
             : [];
 
     private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)

@@ -31,7 +31,8 @@ internal static class NetworkFit
         var servers = await OwnServersAsync(ec2, vpc, cancellation);
         if (servers.Count == 0) return [];
 
-        var problem = $"{vpc.VpcId} has its own DNS servers ({Words.List(servers)}), which cannot resolve the nodes' names";
+        var problem = $"{vpc.VpcId} has its own DNS servers ({Words.List(servers)}), which need a forwarding rule "
+            + "to resolve the nodes' names. Quorum cannot check whether they have one";
         return [new(problem, $"ask the DNS servers' owner to forward {config.DnsZone} to the Route 53 Resolver of this VPC", "own-dns")];
     }
 

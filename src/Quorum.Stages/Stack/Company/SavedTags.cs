@@ -15,8 +15,8 @@ internal static class SavedTags
     private static readonly Version FirstToSaveNone = new(1, 4, 0);
 
     /// <summary>
-    /// Returns the keys of externally added tags that the plan would remove. A tag that is on every resource does not count as external: it
-    /// is assumed to be a tag that the team once declared and has now removed from the settings.
+    /// Returns the keys of the tags that the plan would remove, but that somebody else appears to have added. Quorum puts the team's tags
+    /// on every resource, so a tag counts as somebody else's if only some resources have it.
     /// </summary>
     public static List<string> OfOthers(ResourceGraph stack, StackPlan plan, InfraConfig config)
     {

@@ -19,8 +19,8 @@ internal sealed class WrittenKeyPolicy(string json)
     /// <param name="logGroup">The ARN of the log group that is encrypted, if any.</param>
     public List<string> Lacks(Statement needed, string caller, string? logGroup = null)
     {
-        // A key policy that allows the account's root principal only delegates access to IAM. Accept such a statement only for roles to
-        // which Quorum grants access in an IAM policy.
+        // In a key policy, the principal "root" means that the account's IAM policies decide. That is enough for Quorum's own roles, whose
+        // IAM policies allow the key. Any other caller must be allowed directly.
         string[] principals = needed.Principal?.Value.Split(':') is ["arn", _, _, _, var account, "root"]
             ? [caller, needed.Principal.Value.Value, account]
             : [caller];

@@ -65,12 +65,12 @@ internal static class Bill
         var notes = Describe("Snapshots", plan.Own);
         if (plan.Bucket is not { } bucket) return notes;
 
-        var transfer = $"Each GB that goes to {bucket.Region} costs about 0.065 USD for the NAT gateway and the transfer.\n";
+        var transfer = $"Each GB backed up to {bucket.Region} costs about 0.065 USD extra, for the NAT gateway and the transfer.\n";
         return notes + Describe($"Backups in {bucket.Name}", plan.Backup) + (bucket.Region == cluster.Region ? "" : transfer);
 
         static string Describe(string what, SnapshotSchedule schedule) =>
-            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} are taken each month, "
-            + $"which together store the data plus {schedule.Days} days of changes.\n";
+            $"{what}: {TimeSpan.FromDays(30) / schedule.Every:0} are taken each month, and kept for up to {schedule.Days} days. "
+            + $"Expect to store one copy of the data plus {schedule.Days} days of changes.\n";
     }
 
     private static IEnumerable<BilledItem> Difference(IEnumerable<BilledItem> before, IEnumerable<BilledItem> after) =>

@@ -68,8 +68,8 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     public sealed record SlotInstance(string Slot, string Address);
 
-    /// <param name="IsOfARelease">True if an older Quorum release wrote the embedded AWS's state. The list of resources is then not valid
-    /// until <see cref="LearnAsync"/> has run.</param>
+    /// <param name="IsOfARelease">True if the AWS emulator's state is from an older Quorum release, which kept no list of resources. Call
+    /// <see cref="LearnAsync"/> to fill the list from the Pulumi stack.</param>
     public sealed record Listing(bool IsOfARelease, Entry[] Resources);
 
     /// <param name="AwsId">The id that AWS assigned, or null if the id is derived from the name.</param>

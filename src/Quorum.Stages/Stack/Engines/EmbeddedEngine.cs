@@ -146,8 +146,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
         var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
-        // The saved resources also serve as a cache of the Pulumi program's output. If a new build produces the same output, no stack
-        // update runs, so save the new cache key here. Otherwise every later command would run the program again.
+        // The Pulumi program's output is cached under a hash of its code and settings. A stack update normally saves that hash, but no
+        // update runs if changed code gives the same output. Save the hash here, or every later command would miss the cache.
         if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
         return _wanted ??= (wanted, wanted.Graph);
     }
@@ -180,7 +180,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         if (_inTheAccount is null) return (state, null);
 
-        // Pulumi refreshes with the provider settings of the last update, so it still reads a tag that was just added to ignoreTags.
+        // Imitate real Pulumi: a refresh uses the ignoreTags of the last stack update, not the value that is configured now.
         var ignoredTags = StackTags.IgnoredBy(state.Graph);
         RefusedCallException? failure = null;
         var resources = state.Graph.Resources.Select(Read).OfType<GraphResource>().ToList();

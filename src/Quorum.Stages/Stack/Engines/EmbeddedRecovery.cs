@@ -18,7 +18,8 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     private readonly string _keptNames = Path.Combine(settings.LocalFolder, "kept-by-destroy.txt");
 
     /// <summary>
-    /// Rebuilds a stack whose state file is missing. The new state contains the account's resources whose URNs belong to the profile.
+    /// Rebuilds a missing Pulumi state file from the AWS emulator's resources. The emulator stores each resource's Pulumi URN, which shows
+    /// whether the resource belongs to this stack.
     /// </summary>
     public async Task<StackState> FindAsync(bool queriesAccount, CancellationToken cancellation)
     {
