@@ -10,14 +10,14 @@ using Quorum.Running;
 namespace Quorum.Deploy;
 
 /// <summary>
-/// Applies changes in <c>cluster/</c> even when the roll is slow or blocked. Logins are added and removed before the roll, because the roll
-/// may take hours or be cancelled. If a slot blocks the roll, the rest of <c>cluster/</c> is applied before the run fails.
+/// Keeps a slow or halted roll from delaying changes in <c>cluster/</c>, which are normally applied after the roll. Logins are added and
+/// removed before the roll starts. If the roll halts because of a broken instance or a full disk, the other changes are still applied.
 /// </summary>
 internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, RemovalGuard removals)
 {
     /// <summary>
-    /// Adds and removes logins before the roll. If this fails, the run warns and continues, because the cluster may be broken and need the
-    /// roll to recover.
+    /// Adds and removes logins before the roll, so that revoking a user's access does not have to wait for hours. A failure is only a
+    /// warning, because the cluster may be broken and need the roll to recover.
     /// </summary>
     public async Task ApplyLoginsAsync()
     {
@@ -70,7 +70,8 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         ? new RollEndedException(report with { Reason = report.Reason + lines }) { Evidence = held.Evidence }
         : new StageException(held.Message + lines, held.Remedy, held) { Evidence = held.Evidence };
 
-    /// <returns>Sentences that state what was and was not applied. Empty if <c>cluster/</c> has no changes.</returns>
+    /// <summary>Applies <c>cluster/</c> after the roll has halted. Changes that need the nodes' new configuration are postponed.</summary>
+    /// <returns>Lines for the roll's error message that say what was applied and what was postponed.</returns>
     private async Task<IReadOnlyList<string>> ApplyAsync()
     {
         try
@@ -82,7 +83,8 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
         {
-            return [$"Quorum then tried to apply the changes in {DeclarationsDeployer.Title}, and got this error: {failure.Message}"];
+            return [$"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
+                + $"but that step failed too: {failure.Message}"];
         }
     }
 }

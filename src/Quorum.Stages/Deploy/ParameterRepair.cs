@@ -15,9 +15,9 @@ namespace Quorum.Deploy;
 /// </summary>
 internal sealed class ParameterRepair(StageContext context, IProgress<StageProgress> progress)
 {
-    /// <returns>The names of the restored parameters.</returns>
-    /// <exception cref="StageException">The parameter that records that the cluster has formed is missing and cannot be
-    /// restored.</exception>
+    /// <summary>Recreates the cluster's missing SSM parameters, and returns their names.</summary>
+    /// <exception cref="StageException">The bootstrap flag cannot be recreated. This SSM parameter prevents the nodes from forming a second
+    /// cluster.</exception>
     public async Task<IReadOnlyList<string>> RunAsync(CancellationToken cancellation)
     {
         var lost = await LostParameters.FindAsync(context, cancellation);
@@ -71,7 +71,8 @@ internal sealed class ParameterRepair(StageContext context, IProgress<StageProgr
         catch (ElasticsearchException unreachable) when (unreachable.IsTemporary)
         {
             // Do not fail: the nodes may be down only because they need the parameters that were just restored.
-            const string postponed = "Elasticsearch is unavailable, so the next Deploy will set its users' passwords to the values in SSM";
+            const string postponed = "the passwords that Quorum has just recreated in SSM may not work yet. "
+                + "The next Deploy will set them in Elasticsearch, which is unavailable now";
             progress.Report(new("passwords", postponed, Detail: unreachable.Message));
         }
     }

@@ -114,7 +114,8 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var choice = new HttpsChoice(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, run.Context.Clock);
         var change = await choice.ApplyAsync(source, run.Settings.ClientsRestarted, run.Cancellation);
         var which = source.Length == 0 ? "issued by the cluster's CA" : $"in {source}";
-        const string waits = "port 9200 keeps its certificate for now: running applications may not trust the new certificate's CA";
+        const string waits = "the nodes keep their current HTTPS certificate for now, "
+            + "because applications load the new CA certificate from SSM only when they start";
         return change switch
         {
             HttpsChange.Switched => Changed(outcome, $"port 9200 gets the certificate {which}"),

@@ -81,8 +81,7 @@ internal sealed record PushToEcrCommand : Command
         var sbomFile = await SaveSbomAsync(settings, sbom, run.Cancellation);
         var addedSbom = await Sbom.AttachAsync(registry, digest, sbom, run.Cancellation);
 
-        // These two steps are routine for a newly pushed image. Report them only when they had to be done for an image that was already in
-        // ECR.
+        // Every newly pushed image gets lifecycle protection and an SBOM, so mention them only if an existing image was missing them.
         if (existing is not null && addedProtection) done.Add("protected the image from ECR's lifecycle policy");
         if (existing is not null && addedSbom) done.Add("attached the SBOM");
 

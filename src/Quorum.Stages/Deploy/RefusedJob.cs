@@ -7,11 +7,15 @@ using Quorum.Running;
 
 namespace Quorum.Deploy;
 
-/// <summary>The commands that a CI job still runs after its deployment was refused because it would undo a hotfix or a rollback.</summary>
+/// <summary>
+/// Keeps logins and certificates up to date while CI deployments are blocked. Quorum blocks a deployment that would undo a hotfix or a
+/// rollback, but revoking a user or renewing a certificate cannot wait.
+/// </summary>
 internal static class RefusedJob
 {
     /// <summary>
-    /// Returns the commands that apply login changes and renew what expires soon. Each command runs even if the other fails.
+    /// Returns the urgent work that a CI job does even though its deployment was blocked: adding and removing logins, and renewing
+    /// certificates that expire soon. Each command runs even if the other fails.
     /// </summary>
     public static IReadOnlyList<Command> After(Exception failure) =>
         Invocation.Current is { IsJob: true } && HeldBackException.In(failure) is not null
@@ -22,10 +26,7 @@ internal static class RefusedJob
     {
         public override Effect Effect => Effect.ChangesCluster;
 
-        /// <summary>
-        /// False: Quorum does not record this command as unfinished if it is interrupted. Users cannot rerun it directly, and the next CI
-        /// job applies the login changes anyway.
-        /// </summary>
+        /// <summary>False, because nobody has to resume an interrupted update of the logins: the next CI job repeats the update.</summary>
         public override bool IsRecorded => false;
 
         public override Task<StageOutcome> PreviewAsync(CommandRun run) =>
@@ -35,10 +36,11 @@ internal static class RefusedJob
         {
             var guard = new RemovalGuard(run.Context, confirm: null);
             var changes = await guard.ApplyOwnLoginsAsync(await run.ClusterAsync(), run.Progress, run.Cancellation);
-            if (changes is []) return StageOutcome.Unchanged(Name, "this branch has no login to remove or add");
+            const string none = "no login to remove or add (users.yml is checked even if the deployment is refused)";
+            if (changes is []) return StageOutcome.Unchanged(Name, none);
 
             var summary = string.Join("; ", changes);
-            var line = $"the deployment was refused, and only its login changes were applied: {summary}";
+            var line = $"the deployment was refused, but login changes cannot wait and were applied anyway: {summary}";
             await run.Context.Deployed.ChangeAsync(now => now.Listing(line), run.Cancellation);
             return StageOutcome.Changed(Name, summary);
         }

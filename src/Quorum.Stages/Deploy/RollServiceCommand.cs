@@ -51,7 +51,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
             if (next.IsHeld) return WorkHandling.Resumes;
 
-            // The rollback was killed before it recorded which configuration it reverts, so only running Rollback again can finish it.
+            // The checkout has the faulty configuration, but Rollback was killed before it marked that configuration as faulty. Deploy
+            // would therefore reapply it, so require the user to rerun Rollback first.
             if (next.WouldBeRejected) return WorkHandling.Waits;
         }
 

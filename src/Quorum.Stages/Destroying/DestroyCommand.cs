@@ -56,8 +56,8 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
             throw new StageException("Nothing was deleted: you did not confirm with the cluster's name.", run.Settings.Consent.Confirming);
         }
 
-        // Record in SSM that Destroy is in progress. This happens automatically before a change through the AWS SDK, but not before a
-        // change through Pulumi.
+        // Record in SSM that Destroy has begun. Quorum's AWS SDK clients do this before their first write, but Destroy's first change may
+        // go through Pulumi, which bypasses those clients.
         await run.Work.BeforeAsync(Change.Prepares);
         await teardown.PrepareAsync(plan, run.Cancellation);
         try
@@ -139,8 +139,9 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     }
 
     /// <summary>
-    /// Refuses Destroy while a deployment that changes the slots or their roles is unfinished. The old slots may still hold shards or
-    /// master votes. If the cluster were redeployed from its kept volumes, those shards and votes would be missing.
+    /// Refuses Destroy while a scale-in or a change of node roles is unfinished. Destroy keeps the volumes so that the cluster can be
+    /// deployed again. That deployment would start only the slots in the profile, although a half-removed slot may still hold shards or a
+    /// master vote that the cluster needs.
     /// </summary>
     private static async Task RequireOneShapeAsync(
         StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)

@@ -64,8 +64,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
             .Where(volume => volume.State?.Value is not ("deleting" or "deleted") && !TaggedInstances.CameWithItsInstance(volume))
             .GroupBy(volume => volume.Tags.Value(TaggedInstances.SlotTag) ?? "");
 
-        // Find the volumes that Pulumi does not manage. If Pulumi manages a volume for a slot and only one volume has that slot's tag,
-        // assume that they are the same volume.
+        // List only the volumes that are outside the Pulumi stack, such as a duplicate that was restored from an EBS snapshot.
         var outside = bySlot.Where(slot => slot.Count() > 1 || stack.Named(DriftGuard.VolumeOf(slot.Key)) is null)
             .SelectMany(slot => slot)
             .ExceptBy(stack.OfType(AwsTypes.Volume).Select(volume => volume.Id), volume => volume.VolumeId);

@@ -29,8 +29,8 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
     }
 
     /// <summary>
-    /// Returns the commands that delete the remaining resources. No commands are given while any data is kept, because Destroy is also used
-    /// to shut a cluster down temporarily.
+    /// Returns the commands that delete what Destroy has left behind. If data such as a volume was kept, returns advice to keep everything
+    /// instead, because redeploying the cluster needs the other resources too.
     /// </summary>
     public IEnumerable<string> HowToDelete() => remnants.Exists(remnant => remnant.KeepsData)
         ? [$"Keep all of this if you want to deploy the cluster again. Otherwise, see {Advice.Docs("tear-down")}"]
@@ -44,7 +44,8 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
         if (IsLocal) return [$"{kept}. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
 
         var commands = remnants.SelectMany(remnant => remnant.Deletions).Select(command => $"  {command} --region {settings.Region}");
-        return [$"{kept}. To delete the remaining resources, run these commands now in the account {settings.AccountId}:", .. commands];
+        return [$"{kept}. The commands directly below delete the leftover resources. Run them in the account {settings.AccountId} now, "
+            + $"before another cluster starts to use those resources:", .. commands];
     }
 
     private string[] HowToDeleteTheBackups()
@@ -56,7 +57,7 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
         var command = IsLocal
             ? $"rm -r {localBucket}/{BackupPattern}"
             : $"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive {filter} --region {bucket.Region}";
-        const string warning = "The backups are the last copy of the data. "
+        const string warning = "The snapshots in the backup bucket are the last copy of the data. "
             + "If you are sure that nobody will ever need them, run this command as the bucket's owner to delete them:";
         return ["", warning, $"  {command}"];
     }

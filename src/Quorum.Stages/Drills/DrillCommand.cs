@@ -22,9 +22,9 @@ internal sealed record DrillCommand(string? DrillKind, string? DrillSlot, bool W
     public override void Check() => ReadKind();
 
     /// <summary>
-    /// Handles a failure while resuming an interrupted drill. Removes the fault that the drill injected, for example by unpausing a node.
-    /// If the fault cannot be removed, the drill stays recorded as unfinished.
+    /// Cleans up when the rerun of an interrupted drill fails, for example by unpausing the node that the drill had paused.
     /// </summary>
+    /// <returns>Always false, because no work is left after the cleanup. A failed cleanup throws.</returns>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure)
     {
         var struck = run.Work.Resumed?.Goal?.Split(' ') ?? [];

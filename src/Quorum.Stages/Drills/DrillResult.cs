@@ -16,5 +16,5 @@ public sealed record DrillResult(
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture,
         $"{Kind} drill on {string.Join(", ", Slots)}: {Noticed}{(HeldSeconds > 0 ? $"; the fault lasted {HeldSeconds:0} s" : "")}; "
-            + $"all nodes were back and the cluster was green after {SecondsToGreen:0.0} s; {Proof}");
+            + $"the cluster was green with all its nodes {SecondsToGreen:0.0} s after the fault ended; {Proof}");
 }

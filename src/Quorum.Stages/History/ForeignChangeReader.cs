@@ -19,7 +19,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
     private Deployed Deployed => record.Deployed;
 
-    /// <summary>Whether this checkout may be missing login changes that an earlier, unfinished deployment applied.</summary>
+    /// <summary>Whether logins were last added or removed by a deployment of commits or edits that this checkout may not have.</summary>
     public bool LacksEarlierLogins => GapTo(Deployed.Logins?.Commit) is not null;
 
     public async Task<List<ForeignChanges>> OfStackAsync(CancellationToken cancellation)
@@ -62,8 +62,9 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     }
 
     /// <summary>
-    /// Returns true if a login change was made in this checkout's commits, and false if it would only undo someone else's deployment. A
-    /// user's removal in these commits always returns true, even if someone else has since edited that user.
+    /// Returns true if a planned change to a login is intended. For example, disabling a user is intended if a commit on this branch
+    /// deleted the user from users.yml. It is not intended if the user is absent only because a colleague deployed that user from another
+    /// branch.
     /// </summary>
     public bool IsOwn(Change change, IReadOnlyList<ForeignChanges> parts) => parts.All(part =>
     {
@@ -85,12 +86,13 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (part?.Commit is not { } commit || (part.Manifest is null && !Deployed.IsDamaged)) return [];
         if (part.Manifest == manifestOf(context.Wanted).Id) return [];
 
-        // Changes that a user reverted by deploying an older commit no longer count as deployed.
+        // Compare the checkout with the commit that is deployed now. Ignore any newer commit that was deployed earlier, because its changes
+        // have already been reverted.
         if (GapTo(commit with { WentBackFrom = null }) is not { IsOfOwnEdits: false } gap || IsDeliberateRevert(gap)) return [];
         if (_past.ManifestOf(part, record.History, manifestOf) is not { } deployed) return [];
 
-        // For speed, start with the merge base of the checkout and the deployed commit. It usually has the deployed values, and the later
-        // commits then need not be read.
+        // The checkout may overwrite a deployed value only if one of its own commits once had that value. Search the commits oldest first,
+        // because the oldest usually matches.
         var undone = ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
         return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
     }

@@ -7,6 +7,8 @@ internal sealed record ForeignChanges(Gap Gap, List<Removal> Removals)
 {
     public bool IsOfStack { get; init; }
 
-    /// <summary>Whether the cluster did not respond, in which case the list of removals may be incomplete.</summary>
+    /// <summary>
+    /// True if Elasticsearch could not be queried. The deployment may then remove more users, templates or policies than are listed.
+    /// </summary>
     public bool IsUnread { get; init; }
 }

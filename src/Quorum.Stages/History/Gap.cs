@@ -9,14 +9,14 @@ namespace Quorum.History;
 internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
     /// <summary>
-    /// The checkout's commits, starting at its merge base with the deployed commit. If an item existed in one of these commits and is now
-    /// gone, it was deleted on purpose, and Deploy removes it without asking for confirmation.
+    /// The checkout's commits from its merge base with the deployed commit onward. They show which removals are intended. For example, if
+    /// one of them declares a user that the checkout no longer has, Deploy disables that user without asking for confirmation.
     /// </summary>
     public IReadOnlyList<string> Since { get; private init; } = [];
 
     /// <summary>
-    /// Whether the user may confirm the deployment in a parameters file instead of on the command line. For compatibility, this is allowed
-    /// in the cases where older Quorum releases already asked for confirmation.
+    /// Whether older Quorum releases also required <c>--confirm</c> to deploy a checkout that is outdated in this way. If so, a
+    /// confirmation in a parameters file stays valid, for compatibility. Otherwise, it must be on the command line.
     /// </summary>
     public bool WasAskedBefore { get; private init; }
 
@@ -29,9 +29,9 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
     /// </summary>
     public bool IsOfOwnEdits { get; private init; }
 
-    /// <param name="isMainsWorkflow">Whether a workflow is running on the main branch, where git pull would not help.</param>
+    /// <summary>Returns the reason why the checkout may lack deployed changes, or null if it has them all.</summary>
+    /// <param name="isMainsWorkflow">Whether this run is a GitHub workflow on the main branch.</param>
     /// <param name="then">The command that the user should run after getting the missing changes.</param>
-    /// <returns>Null if the checkout's history contains everything that was deployed, so every removal is deliberate.</returns>
     public static Gap? Between(DeployedCommit deployed, string root, bool isMainsWorkflow, Advice then)
     {
         var checkout = new Checkout(root);
@@ -46,7 +46,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return isMainsWorkflow
                 ? null
                 : PossiblyOlder(
-                    $"this folder has no git history to show that it is up to date with {named}",
+                    $"this folder has no git history, so Quorum cannot tell whether it includes {named}",
                     $"in a clone of the repository, {then}");
         }
 
@@ -63,7 +63,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             return PossiblyOlder($"commit {Checkout.Short(head)} is older than {named}", fix);
         }
 
-        // A shallow clone has no history to compare, so trust a workflow that deploys a newer commit of the main branch.
+        // A shallow clone cannot prove that it contains the deployed commit. Assume that it does if both commits are from the main branch:
+        // a checkout with an older commit date was already caught above.
         if (checkout.IsShallow() && isMainsWorkflow && isOfMain) return null;
 
         var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
@@ -84,7 +85,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         // With a detached HEAD, git pull does not work.
         string UpdateAdvice() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
         {
-            (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch; a squash merge also works",
+            (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch "
+                + $"(Quorum also recognises the changes after a squash merge)",
             (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits (git pull), then {then}",
             (_, _, true) => $"get the newer commits (git pull), then {then}",
             _ => $"get the newer commits (switch to your branch, and git pull), then {then}",
@@ -97,11 +99,11 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
     {
         areOwn &= !isMainsWorkflow;
         var fix = isMainsWorkflow
-            ? "to keep the deployed changes, have those edits committed and pushed"
-            : $"have those edits committed and pushed, get them (git pull), then {then}";
+            ? "to keep the deployed changes, ask whoever deployed them to commit and push them (options go in the profile)"
+            : $"have the deployed changes committed and pushed (options go in the profile), get them (git pull), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
-        var why = $"the last deployment ran from {whose}, "
-            + $"with uncommitted edits or command-line options on top of commit {deployed.Commit}";
+        var why = $"it could undo changes that are deployed but not in git. "
+            + $"The last deployment ran from {whose} at commit {deployed.Commit}, with uncommitted edits or command-line options";
         return new(why, fix)
         {
             Since = [.. checkout.Changes(deployed.Newest.Id), deployed.Newest.Id],

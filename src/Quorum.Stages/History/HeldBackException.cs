@@ -3,8 +3,8 @@ using Quorum.Foundation;
 namespace Quorum.History;
 
 /// <summary>
-/// Thrown when a deployment is refused because it would undo a hotfix or a rollback. Deployments may stay blocked for months, so after this
-/// refusal a CI job still applies login changes and renews anything that expires soon.
+/// Thrown when a deployment is refused because it would undo a hotfix or a rollback. A CI job that gets this exception still updates logins
+/// and renews expiring certificates, because these cannot wait until the team resolves the conflict.
 /// </summary>
 internal sealed class HeldBackException(string message, Remedy remedy) : StageException(message, remedy)
 {

@@ -6,16 +6,20 @@ namespace Quorum.History;
 
 /// <summary>What deploying this checkout would change, compared with the deployment history.</summary>
 /// <param name="Content">A hash of the checkout's image tag and node settings.</param>
-/// <param name="Rollback">Whether an earlier rollback blocks this deployment. Null if no rollback is in effect.</param>
+/// <param name="Rollback">Whether the checkout would reapply changes that were rolled back. Null if no rolled-back changes are on
+/// record.</param>
 internal sealed record NextDeployment(
     DeploymentRecord Record, Configuration Wanted, Manifest Nodes, string Content, RollbackVerdict? Rollback)
 {
-    /// <summary>Whether a rollback is in effect that prevents this deployment from changing the nodes.</summary>
+    /// <summary>
+    /// True if Deploy must not update the nodes, because the checkout still contains the changes that Rollback reverted. <c>--allow
+    /// rolled-back</c> overrides this.
+    /// </summary>
     public bool IsHeld => Rollback is { Holds: true } && !Wanted.Settings.Consent.AllowsThisRun(RollbackVerdict.ConsentName);
 
     /// <summary>
-    /// Whether this checkout has the node configuration that a Rollback command would now remove from the cluster. False if that
-    /// configuration was already rolled back.
+    /// True if running Rollback now would mark this checkout's node configuration as faulty ("rejected"). False if the configuration
+    /// already has that mark.
     /// </summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
         && Record.History.RollbackPoint is { } point
@@ -57,8 +61,8 @@ internal sealed record NextDeployment(
     }
 
     /// <summary>
-    /// Lists the deployment's changes as the history will show them. A part of the cluster, such as Kibana, is omitted if the history has
-    /// no earlier configuration to compare it with.
+    /// Lists the settings and files that the deployment changes, worded as in the History command. The stack, the nodes, <c>cluster/</c>
+    /// and Kibana are each compared with their last recorded deployment, if they have one.
     /// </summary>
     public IReadOnlyList<string> Changes(bool skipsTheStack = false)
     {

@@ -14,7 +14,9 @@ internal sealed record Removal(string Verb, string Name = "")
     /// <summary>Whether the change shortens a retention period. The cluster would delete data sooner, which is irreversible.</summary>
     public bool IsCut { get; init; }
 
-    /// <summary>Whether the change affects access control. Earlier Quorum releases did not require confirmation for such changes.</summary>
+    /// <summary>
+    /// Whether the change affects access control. Such a change can be confirmed only on the command line, not in a parameters file.
+    /// </summary>
     public bool IsOfAccess { get; init; }
 
     /// <summary>
@@ -32,15 +34,18 @@ internal sealed record Removal(string Verb, string Name = "")
     /// </summary>
     public Func<IReadOnlyList<Definition>, bool>? IsDeclaredBy { get; init; }
 
-    /// <summary>Identifies the removal. Two changes that shorten the same retention period to different values have the same key.</summary>
+    /// <summary>
+    /// A key for recognising the same destructive change in two lists. The key omits the new value, so cutting a policy's retention to 7
+    /// days or to 30 days counts as the same change.
+    /// </summary>
     public string Key => $"{Verb.Split(" → ")[0]} {Name}";
 
     public static Removal Undoing(Difference change) =>
         new($"undo a deployed change: {change}") { IsUndoing = true, About = change.Item.Name };
 
     /// <summary>
-    /// Formats the removals, one line for each action, such as "disable user shop, user support". An item that is listed under a
-    /// specific action is not listed again under "undo a deployed change".
+    /// Formats what a deployment would remove, with one line for each action, such as "remove 2 slots: es-a2, es-b2". If two entries
+    /// describe the same object, only the more specific entry is shown.
     /// </summary>
     public static List<string> Lines(IEnumerable<Removal> removals) =>
     [

@@ -8,10 +8,10 @@ using Quorum.Pipeline;
 namespace Quorum.History;
 
 /// <summary>
-/// Prevents a deployment from removing anything that this checkout's history never declared, such as a colleague's newer work or a hotfix.
-/// A confirmation covers only the removals that were listed at the start of the run.
+/// Prevents an outdated checkout from accidentally undoing deployed work, such as a colleague's hotfix. The user can override this guard,
+/// but only for the changes that were listed at the start of the run.
 /// </summary>
-/// <param name="confirm">The cluster's name, if the user has confirmed the removals.</param>
+/// <param name="confirm">The value of <c>--confirm</c>. The user overrides the guard by passing the cluster's name.</param>
 internal sealed class RemovalGuard(StageContext context, string? confirm)
 {
     /// <summary>The opening words of the notice that a deployment reverts commits: "goes back from the deployed commit …".</summary>
@@ -77,8 +77,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     }
 
     /// <summary>
-    /// Checks <c>cluster/</c> for removals before the roll. If the check passes, this checkout's logins are recorded as deployed. The other
-    /// definitions in <c>cluster/</c> are not recorded yet.
+    /// Throws if applying <c>cluster/</c> would undo someone else's deployed changes. Otherwise, records this checkout as the source of the
+    /// cluster's logins. Call this just before adding and removing logins.
     /// </summary>
     public async Task RequireForLoginsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
@@ -87,8 +87,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     }
 
     /// <summary>
-    /// Adds and removes logins even though the deployment was refused. Only changes made in this checkout's commits are applied, so that
-    /// nobody else's changes are undone.
+    /// Adds and removes logins while deployments are blocked, because revoking a user's access cannot wait. Skips any change that would
+    /// only undo someone else's deployment.
     /// </summary>
     public async Task<IReadOnlyList<Change>> ApplyOwnLoginsAsync(
         ProvisionedCluster cluster, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -96,7 +96,10 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         using var reader = await ReaderAsync(cancellation);
         var foreign = await reader.OfDefinitionsAsync(cluster, cancellation);
         if (foreign.Exists(part => part.IsUnread))
-            throw new StageException("No login was removed or added, because the cluster's users cannot be read.", Advice.Status);
+            throw new StageException(
+                "No login was removed or added, because Elasticsearch could not be queried for its users. "
+                    + "Normally, a CI job updates logins even if its deployment is refused.",
+                Advice.Status);
 
         var deployer = new DeclarationsDeployer(context, context.Wanted.Declared);
         return await deployer.ApplyLoginsAsync(cluster, NoteAsync, progress, cancellation, change => reader.IsOwn(change, foreign));
@@ -134,7 +137,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
                 checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
             return isSquashed && deployed.Base is not null
                 ? null
-                : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit";
+                : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit. "
+                    + $"Changes that exist only in the deployed commit may be undone";
         }
     }
 

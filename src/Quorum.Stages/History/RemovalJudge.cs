@@ -27,9 +27,10 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         var consenting = Confirming;
         if (parts.Any(part => part.IsUnread))
         {
-            lines.Add("possibly remove more: the cluster cannot be read now, so the definitions in cluster/ will be checked later");
+            lines.Add("possibly also remove users, templates or policies (Elasticsearch cannot be queried to check this)");
             if (unconfirmed is [{ IsOfStack: true }])
-                consenting = $"to accept only the listed infrastructure changes: {settings.Consent.Allowing([OnlyTheStack], command)}";
+                consenting = $"to accept the infrastructure changes, but no removals inside Elasticsearch: "
+                    + $"{settings.Consent.Allowing([OnlyTheStack], command)}";
         }
 
         return new(Message("This checkout was not deployed", gap, lines), RemedyOf(gap, consenting));
@@ -42,8 +43,8 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         if (parts.FirstOrDefault(part => part.IsUnread) is { } unread)
             return NotApplied(
                 unread.Gap,
-                ["possibly remove definitions (the cluster cannot be read now)"],
-                $"to retry with this checkout once the cluster responds: {command}");
+                ["possibly remove users, templates or policies (Elasticsearch cannot be queried to check this)"],
+                $"to repeat the check once Elasticsearch responds, and deploy this checkout if it removes nothing: {command}");
 
         var unlisted = parts.FirstOrDefault(part => part.Removals.Exists(removal => !listed.Contains(removal.Key)));
         return unlisted is null ? null : NotApplied(unlisted.Gap, Removal.Lines(AllOf(parts)), Confirming);
@@ -64,5 +65,5 @@ internal sealed class RemovalJudge(QuorumSettings settings, string? confirm, Adv
         $"{what}, because {gap.What}. A deployment from this checkout would:{string.Concat(lines.Select(line => $"\n  {line}"))}";
 
     private static Remedy RemedyOf(Gap gap, Remedy consenting) =>
-        gap.Remedy.Then(consenting).Then($"to start stopped slots without deploying: {Advice.StartSlots}");
+        gap.Remedy.Then(consenting).Then($"if you only wanted to start slots that are stopped: {Advice.StartSlots}");
 }

@@ -62,8 +62,8 @@ internal sealed class Removals(StageContext context)
                    select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
             ];
 
-            // Tests whether a commit defines this item exactly as it was deployed, by comparing hashes. An item that is absent from both
-            // the commit and the last deployment also counts as a match.
+            // Builds a test of whether a past commit has the deployed version of a definition, such as an ILM policy. If a commit of this
+            // checkout does, the author knew that version and is changing it on purpose.
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);

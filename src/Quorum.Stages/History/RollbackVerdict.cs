@@ -5,10 +5,9 @@ using Quorum.Infra;
 namespace Quorum.History;
 
 /// <summary>
-/// The data needed to decide whether an earlier rollback blocks the deployment of a checkout. A null property means that the value is
-/// unknown.
+/// The data needed to decide whether deploying a checkout would reapply changes that were rolled back. A null property is unknown.
 /// </summary>
-/// <param name="Content">A hash of the checkout's image tag and node settings.</param>
+/// <param name="Content">A hash of the checkout's image tag and node settings, for comparison with the hashes of past deployments.</param>
 internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
 {
     public Manifest? Rejected { get; init; }
@@ -24,19 +23,23 @@ internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest
     public IReadOnlyDictionary<string, long> StoredSecrets { get; init; } = new Dictionary<string, long>();
 }
 
-/// <summary>Decides whether a rollback blocks the deployment of a checkout. Performs no I/O.</summary>
-/// <param name="Holds">Whether the rollback still blocks changes to the nodes. It does while the checkout contains all of the rolled-back
-/// changes unmodified.</param>
-/// <param name="Returning">The rolled-back changes that the checkout still contains.</param>
+/// <summary>
+/// Decides whether Deploy may update the nodes after a rollback, so that the faulty change is not deployed again. Performs no I/O.
+/// </summary>
+/// <param name="Holds">True if updates are blocked. Reverting or correcting any one of the rolled-back changes in the checkout lifts the
+/// block.</param>
+/// <param name="Returning">The rolled-back changes that are still in the checkout, and would therefore return to the nodes.</param>
 /// <param name="New">The checkout's other changes to the nodes.</param>
 internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returning, IReadOnlyList<string> New)
 {
-    /// <summary>The value of <c>--allow</c> that overrides a rollback.</summary>
+    /// <summary>The value of <c>--allow</c> that lets Deploy reapply changes that were rolled back.</summary>
     public const string ConsentName = "rolled-back";
 
     public const int ChangesNamed = 10;
 
-    /// <summary>The warning for a run that deploys despite the rollback. Null if the run reapplies no rolled-back change.</summary>
+    /// <summary>
+    /// A warning that lists the previously rolled-back changes that this deployment applies again. Null if there are none.
+    /// </summary>
     public string? Warning =>
         Returning is [] ? null : $"this deployment reapplies changes that were rolled back: {Words.List(Returning, ChangesNamed)}";
 
@@ -45,8 +48,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var (deployed, content, wanted) = facts;
         var (bad, good) = (deployed.Rejected!, deployed.BeforeRejected ?? deployed.Nodes);
 
-        // Without the configurations from before and after the bad deployment, Quorum cannot tell whether the checkout fixes the bad
-        // change. The nodes then stay rolled back until the checkout matches the last good configuration exactly.
+        // The individual changes of the rolled-back deployment are unknown, so Quorum cannot recognise a partial fix. Accept only a
+        // complete revert, which can be recognised by the hash of the last good configuration.
         if (facts is not { Rejected: { } rejected, Before: { } before })
         {
             var isReverted = content != bad.Content && (content == good?.Content || facts.Before?.ChangesTo(wanted) is []);
@@ -61,8 +64,8 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var verdict = new RollbackVerdict(corrected is [], Lines(kept.Concat(secrets)), Lines(others));
         if (changes is not []) return verdict;
 
-        // The rolled-back deployment changed only secure settings, the Quorum release or comments, so the fix must be there too. For
-        // example, if a secure setting was rolled back, storing a new value for it unblocks deployments.
+        // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
+        // secure setting, a different image, or a different Quorum release.
         if (facts.RejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == facts.RejectedSecrets.Count };
         if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
         return bad.Release == QuorumRelease.Own
@@ -70,8 +73,10 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
             : verdict with { Holds = false };
     }
 
-    /// <returns>A refusal if the checkout has new changes that cannot be deployed without the rolled-back changes. Otherwise
-    /// null.</returns>
+    /// <summary>
+    /// Returns an error if the checkout has new changes to the nodes while it still contains the rolled-back changes, and null otherwise.
+    /// The nodes get their configuration as a whole, so deploying the new changes would bring back the fault.
+    /// </summary>
     public HeldBackException? Refusal(Deployed deployed, Advice overruling)
     {
         if (!Holds || New is []) return null;
@@ -79,7 +84,7 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
         var lines = Returning.Select(change => $"\n  rolled back: {change}").Concat(New.Select(change => $"\n  new: {change}"));
         return new(
             $"This checkout was not deployed, because {deployed.StandingRollback}. "
-                + $"Deploying the new changes to the nodes would also reapply the rolled-back changes:"
+                + $"The checkout still contains the rolled-back changes, so they would reach the nodes together with your new changes:"
                 + $"{string.Concat(lines)}",
             $"in the repository, revert or correct the rolled-back change that is faulty, then {Advice.Again}\n"
                 + $"to deploy both the new and the rolled-back changes: {overruling}");

@@ -8,14 +8,17 @@ namespace Quorum.History;
 /// </summary>
 internal static class ThreeWay
 {
-    /// <summary>Returns the changes that would undo someone else's work, by overwriting a value that was never in this checkout.</summary>
-    /// <param name="common">The checkout's configuration at each commit from the merge base onward. The merge base alone is not enough,
-    /// because the deployed value may have arrived later in a squash merge.</param>
+    /// <summary>
+    /// Returns the changes that would undo someone else's work: they overwrite a deployed value that none of the checkout's commits had.
+    /// </summary>
+    /// <param name="common">The configuration at each of the checkout's commits since it diverged from the deployed commit. All are
+    /// searched, because any of them could be a squash merge of the deployed work.</param>
     public static List<Difference> Undone(Manifest deployed, Manifest wanted, IEnumerable<Manifest> common) =>
         Undone(deployed.ChangesTo(wanted), common, (change, version) => version[change.Item] == change.From);
 
-    /// <param name="hasDeployedValue">Returns whether the given commit contains the deployed value that the given change would
-    /// overwrite.</param>
+    /// <summary>Returns the changes that would overwrite a deployed setting that their author has never seen.</summary>
+    /// <param name="hasDeployedValue">Tests one past commit. For a change of the heap from 8g to 4g, it returns true if the commit has
+    /// 8g.</param>
     public static List<TChange> Undone<TChange, TVersion>(
         IEnumerable<TChange> changes, IEnumerable<TVersion> common, Func<TChange, TVersion, bool> hasDeployedValue)
     {

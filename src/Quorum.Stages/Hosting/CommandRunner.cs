@@ -44,7 +44,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         _display = display;
         _record = new(plan);
 
-        // The calling program may have edited the checkout since its last run.
+        // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
         context.Forget<Configuration>();
     }
 
@@ -245,7 +245,8 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (await Context.FindLocalCloudAsync(interrupt) is not { } running) return;
 
-        // Use the region that the embedded AWS was started with, so that it can be stopped even if the profile's region has changed.
+        // Before stopping the embedded AWS, check that no other run holds the cluster's lock. Look for the lock in the region that the
+        // emulator was started with, because the profile's region may have been edited since.
         using var home = new StageContext(Context.Settings with { Region = running.Region ?? Context.Settings.Region }, Context.PlainClock);
         var hold = await home.Lock.HoldAsync(interrupt);
         await hold.DisposeAsync();

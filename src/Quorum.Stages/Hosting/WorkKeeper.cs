@@ -38,7 +38,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         return _open;
     }
 
-    /// <summary>Clears the record of unfinished work after a successful command, unless a later stage continues the same work.</summary>
+    /// <summary>
+    /// Clears the "in progress" record in SSM after a command has succeeded. The stages of Deploy share one record, which is kept until the
+    /// last stage that changes the cluster has succeeded.
+    /// </summary>
     public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
     {
         if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
@@ -127,8 +130,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
     };
 
     /// <summary>
-    /// Returns a list that starts with the command. If the command is a deployment stage, the list also contains the deployment stages
-    /// that are scheduled to run directly after it.
+    /// Returns the commands that are tracked as one operation, starting with this command. For a stage of Deploy, such as ProvisionInfra,
+    /// these are the stage and the deployment's remaining stages. Any other command is tracked alone.
     /// </summary>
     private List<Command> StagesFrom(Command command)
     {
@@ -172,7 +175,8 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             () => store.ReadAsync(run.Cancellation));
         if (found is not null) return found;
 
-        run.Output.Say($"The SSM parameter {store.Parameter} does not contain a valid record of unfinished work, and will be replaced.");
+        run.Output.Say($"The SSM parameter {store.Parameter} has invalid content, "
+            + $"so Quorum cannot tell whether an earlier command was interrupted. This run continues, and overwrites the parameter.");
         return [];
     }
 

@@ -90,7 +90,7 @@ internal static class Diagnosis
         if (seen.FormedAs is not null || strangers.Count == 0) return null;
 
         var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
-        var why = "the masters have formed a new cluster on empty volumes, and the new cluster cannot use the data on the old volumes";
+        var why = "the masters started on empty volumes and got a different cluster UUID, so the nodes with the old data cannot join them";
         return new("earlier-cluster", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
     }
 
@@ -113,7 +113,7 @@ internal static class Diagnosis
         const string file = $".nuke/parameters.{Restored}.json";
         var deploy = Advice.Deploy.With("--profile", Restored);
         var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", seen.ClusterName);
-        return $"keep the volumes, and restore into a new cluster: copy {seen.ParameterFile} to {file}, "
+        return $"keep the volumes as a last resort, and restore a snapshot into a separate cluster: copy {seen.ParameterFile} to {file}, "
             + $"set ClusterName to {seen.ClusterName}-2 in {file}, run {deploy}, then run {restore}";
     }
 
@@ -187,8 +187,8 @@ internal static class Diagnosis
         if (seen.Uuid is not null) return null;
 
         Remedy remedy =
-            $"to see whether the nodes have elected a master, run {Advice.Logs}; "
-            + $"if they have, check the connection from this machine to the nodes";
+            $"to look for errors in the master election, run {Advice.Logs}; if no node responds at all, "
+                + $"also check the connection from this machine to the nodes";
         return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
     }
 
@@ -293,7 +293,7 @@ internal static class Diagnosis
     {
         if (seen.Rotation is null) return null;
 
-        var why = "until the rotation of the secrets finishes, nodes may still trust the previous CA";
+        var why = "RotateSecrets has begun to replace the cluster's CA; until it finishes, nodes may still trust the previous CA";
         return new("rotating", "a rotation is not finished", why, ToFinishRotation(seen), CertificatePage);
     }
 
@@ -301,7 +301,8 @@ internal static class Diagnosis
     {
         if (seen.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
 
-        return $"restart the applications, if there are any, then run {Advice.RotateSecrets.With("--clients-restarted")}";
+        return $"restart the applications that use the cluster, so that they load the new CA certificate, "
+            + $"then run {Advice.RotateSecrets.With("--clients-restarted")}";
     }
 
     private static DiagnosedProblem? PreviousCa(Symptoms seen)

@@ -36,7 +36,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         var all = parts.SelectMany(part => part.Found).OrderBy(expiry => expiry.At);
         var unread = parts.Select(part => part.Unread).OfType<string>();
         if (lives.IsCompletedSuccessfully && (await lives)?.WhyHttpsIsUnread is { } why)
-            unread = unread.Append($"your HTTPS certificate could not be checked: {why}");
+            unread = unread.Append($"the expiry date of your HTTPS certificate (option httpsCertificate) could not be checked: {why}");
 
         return new(_context.Clock.Now, [.. all], [.. unread]);
     }
@@ -86,9 +86,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
         return new AlarmAudience(addresses.Split(','), subscribers).Expiries;
     }
 
-    /// <summary>
-    /// Returns the end of support of the version that ECS runs. The checkout may specify a version that is not deployed yet.
-    /// </summary>
+    /// <summary>Returns the end-of-support date of the oldest Elasticsearch version that is deployed on any slot.</summary>
     private async Task<IReadOnlyList<ExpiringItem>> VersionAsync(CancellationToken cancellation)
     {
         var services = await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, cancellation);

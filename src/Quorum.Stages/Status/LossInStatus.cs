@@ -9,9 +9,8 @@ namespace Quorum.Status;
 internal static class LossInStatus
 {
     /// <summary>
-    /// Adds missing SSM parameters to the problems of a status. Parameters that ECS tasks need are listed first, because no task can start
-    /// without them. A missing login parameter is listed last, because it may only be the effect of an interrupted command that was
-    /// changing logins.
+    /// Adds any missing SSM parameters to the problems that Status prints. They are listed first if ECS tasks need them, because no node
+    /// can then start. If only the parameters of logins are missing, they are listed last.
     /// </summary>
     public static async Task<ClusterStatus> AddAsync(
         ClusterStatus status, StageContext context, CancellationToken cancellation)
@@ -25,7 +24,7 @@ internal static class LossInStatus
         }
         catch (StageException)
         {
-            // The nightly workflow's IAM role has no permission to list the SSM parameters.
+            // Skip the check for missing SSM parameters. Status may be running with a read-only IAM role that is not allowed to list them.
             return status;
         }
 

@@ -27,7 +27,7 @@ internal static class LostData
         if (lost.Count == 0) return null;
 
         var youngest = seen.Slots.FirstOrDefault(slot => slot.IsYoungest);
-        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so it may have lost its volume and started empty";
+        var suspect = youngest is null ? "" : $"; {youngest.Name} started last, so check first whether it came back with an empty volume";
         var outdated = lost.SelectMany(index => index.Outdated).ToList();
         var copies = outdated.Count == 0 ? "a copy" : $"a current copy ({Words.List(outdated, Shown)})";
 
@@ -37,13 +37,15 @@ internal static class LostData
     }
 
     /// <summary>
-    /// Advises restoring regular indices first. The next diagnosis then reports any feature states that are still missing.
+    /// Returns advice on restoring lost shards. If both regular and system indices are affected, the advice covers only the regular
+    /// indices. Once those are restored, Status gives the advice for the system indices.
     /// </summary>
     private static Remedy NextStep(List<UnassignedShards> lost)
     {
         const string checkFirst = "attach the slot's volume if it is only detached; if the volume is gone";
         var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
-        if (indices.Count > 0) return $"{checkFirst}, see what a restore would lose: {RestoreOf(indices)}";
+        if (indices.Count > 0)
+            return $"{checkFirst}, see what a restore would lose (this changes nothing until you confirm): {RestoreOf(indices)}";
 
         var features = string.Join('+', lost.Select(index => index.Feature).Distinct());
         return $"{checkFirst}: {Advice.To("RestoreData").With("--restore-features", features)}";

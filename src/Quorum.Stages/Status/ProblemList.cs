@@ -4,8 +4,9 @@ using Quorum.Running.Unfinished;
 namespace Quorum.Status;
 
 /// <summary>
-/// Lists the cluster's problems and the interrupted commands, with the most urgent first. An interrupted command comes first if resuming it
-/// would fix the main problem. Fixing that problem separately could undo what the command has done so far.
+/// Lists the cluster's problems and the interrupted commands, with the most urgent first. An interrupted command goes to the top if
+/// resuming it would fix the most urgent problem. For example, if an interrupted Restart has left a slot stopped, the user should rerun
+/// Restart.
 /// </summary>
 internal static class ProblemList
 {
@@ -22,8 +23,8 @@ internal static class ProblemList
     private static readonly string[] Independent = ["stopped", "no-service", "disk-full", "unfinished", "rotating", "certificate"];
 
     /// <summary>
-    /// The problems that concern a single slot. Status lists them in addition to the main problem only if it knows which nodes are in the
-    /// cluster.
+    /// The problems that explain why one slot's node is missing. If the cluster's list of nodes cannot be read, Status cannot tell which
+    /// nodes are missing, and shows such a problem only if it has found nothing more urgent.
     /// </summary>
     private static readonly string[] OfOneSlot = ["no-instance", "not-starting", "out-of-memory"];
 
@@ -52,10 +53,10 @@ internal static class ProblemList
 
     public static DiagnosedProblem Of(WorkRecord work)
     {
-        var why = $"the command was {work.Origin}, and has not completed";
+        var why = $"the command was {work.Origin}, and stopped before it completed";
         if (!IsRotation(work)) return new("unfinished", $"{work} is not finished", why, work.Finish, Page);
 
-        var risk = $"{why}; until it completes, the previous passwords and the previous CA may stay valid";
+        var risk = $"{why}; there is a risk that the cluster still accepts the passwords and the CA that RotateSecrets was replacing";
         return new("rotating", "a rotation is not finished", risk, work.Finish, Page);
     }
 
@@ -116,7 +117,8 @@ internal static class ProblemList
             FixedProblems.AnySlots => true,
             FixedProblems.StoppedSlots => name == "stopped",
 
-            // RotateSecrets and WipeSlot query the cluster before they start a slot, so resuming them helps only if the cluster responds.
+            // An interrupted RotateSecrets or WipeSlot can leave a slot stopped. Rerunning the command starts that slot again, but only if
+            // Elasticsearch responds.
             FixedProblems.RotatedSlots or FixedProblems.WipedSlot => name == "stopped" && seen.Uuid is not null,
             _ => name is "stopped" or "no-service" || (seen.FormedAs is null && name != "not-starting"),
         };

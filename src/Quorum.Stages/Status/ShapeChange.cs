@@ -27,8 +27,9 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
     private const long GiB = 1L << 30;
 
     /// <summary>
-    /// Returns the slots that the cluster should have, and the slots to drain before they are removed. A slot whose subnet is about to be
-    /// deleted cannot be drained, and is omitted. <see cref="SlotGuard"/> checks whether such a slot can be deleted safely.
+    /// Returns the slots that the cluster should have, and the slots to drain and remove. Neither list has a slot whose subnet the Pulumi
+    /// update deletes, because that update runs before any draining. <see cref="SlotGuard"/> checks whether such a slot can be deleted
+    /// safely.
     /// </summary>
     public Shape To(Goal declared)
     {
@@ -64,7 +65,8 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
         if (what is null) return;
 
         throw new StageException(
-            $"Nothing was changed, because the cluster is being reshaped: {what}.", remedy ?? FinishIt);
+            $"Nothing was changed, because an earlier deployment has not finished changing the slots. At the next Deploy, {what}.",
+            remedy ?? FinishIt);
     }
 
     /// <summary>
@@ -80,14 +82,16 @@ internal sealed class ShapeChange(StageContext context, ProvisionedCluster clust
             slot => declared.TryGetValue(slot.Name, out var roles) && !RoleChanges.Differ(slot.Roles, roles),
             slot => slot.Name);
 
-        // [false] selects the slots whose change will be completed. [true] selects the slots whose change the user has since reverted in
-        // the profile.
+        // Both lookups group the slots by whether the user has cancelled the pending removal or role change by reverting the profile. For
+        // example, leaving[true] has the slots that were being removed but are now in the profile again.
         (string Slots, string What)[] parts =
         [
-            (Words.List(leaving[false]), "leave"),
-            (Words.List(leaving[true]), "stay in the cluster, because the removal was reverted in the settings"),
+            (Words.List(leaving[false]), "leave the cluster"),
+            (Words.List(leaving[true]), "stay in the cluster, "
+                + "because your profile no longer asks for the scale-in that an earlier deployment began"),
             (Words.List(changingRoles[false]), "change roles"),
-            (Words.List(changingRoles[true]), "keep the current roles, because the role change was reverted in the settings"),
+            (Words.List(changingRoles[true]), "keep the current node roles, "
+                + "because your profile no longer asks for the role change that an earlier deployment began"),
         ];
         var phrases = parts.Where(part => part.Slots.Length > 0).Select(part => $"{part.Slots} will {part.What}");
         var text = string.Join("; ", phrases);

@@ -95,7 +95,8 @@ internal static class SlotLinks
     {
         var isZoneDown = seen.Slots.Where(each => each.Zone == slot.Zone).All(each => !each.IsMember);
         if (!isZoneDown || seen.Infra is not { VpcId: "" } infra) return Remedy.None;
-        if (!infra.Zones.Contains(slot.Zone)) return $"to move the cluster to the zones in your settings, run {Advice.Deploy}";
+        if (!infra.Zones.Contains(slot.Zone))
+            return $"your profile already replaces this zone with another; to move the slots there, run {Advice.Deploy}";
 
         var spare = "abcd".Select(letter => $"{letter}").Except(infra.ZoneLetters).First();
         var letters = infra.ZoneLetters.Select(letter => infra.Region + letter == slot.Zone ? spare : letter);
@@ -109,16 +110,17 @@ internal static class SlotLinks
 
     private static DiagnosedProblem NoVolume(List<SlotSymptoms> slots) => new(
         "no-volume", $"no volume for {Names(slots)}",
-        "no volume has the slot's tag: the volume was deleted, or its tag was removed; a replacement volume starts empty",
+        "no volume has the slot's tag. If only the tag was removed, ProvisionInfra restores the tag. If the volume was deleted, "
+            + "or discarded with WipeSlot --new-volume, ProvisionInfra creates an empty volume",
         Advice.ProvisionInfra, Page);
 
     private static DiagnosedProblem SeveralVolumes(SlotSymptoms slot, Symptoms seen)
     {
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
-            + $"{volumes[0]} is the oldest";
+            + $"{volumes[0]} is the oldest, and so probably the original";
         var untag = Aws($"delete-tags --resources {string.Join(' ', volumes.Skip(1))} --tags Key=quorum:slot", seen);
-        Remedy remedy = $"to keep the oldest volume, run this as an administrator: {untag}; then run {Advice.Status}\n"
+        Remedy remedy = $"to use the oldest volume, remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
             + $"to use a restored volume instead, see {Advice.Docs("stack")}";
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
@@ -152,7 +154,7 @@ internal static class SlotLinks
             _ when why.Contains("boot command", StringComparison.Ordinal) =>
                 $"correct bootCommands in {seen.ParameterFile}, run {Advice.ProvisionInfra}, then run {Refresh(slots)}",
             _ when why.Contains("Route 53", StringComparison.Ordinal) =>
-                $"the instance keeps trying to write its DNS record: {WaitAndCheck}",
+                $"Route 53 may be temporarily unavailable, and the instance keeps trying to write its DNS record: {WaitAndCheck}",
             _ => (Remedy)Refresh(slots),
         };
         return new("boot-failed", $"the instance of {Names(slots)} fails during start-up", why, remedy, Page);

@@ -3,7 +3,8 @@ using Quorum.Clients.Aws;
 namespace Quorum.Status;
 
 /// <summary>
-/// The reasons why ECS cannot run a slot's task, in start-up order. The last value means that the slot only needs more time.
+/// The broken link in the chain that a slot's task depends on: Auto Scaling group, instance, volume, boot script and ECS agent.
+/// <c>Coming</c> means that nothing is broken, and the instance is still starting.
 /// </summary>
 internal enum Link { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
 

@@ -27,7 +27,10 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
 
     public override bool RunsUntilInterrupted => Watch;
 
-    /// <summary>Lets Status cache what it reads. The display stays current, because the cache is cleared between screen updates.</summary>
+    /// <summary>
+    /// Enables the read cache, so that Status does not send the same request twice to build one screen. With <c>--watch</c>, the cache is
+    /// cleared before each refresh.
+    /// </summary>
     public override bool SharesFacts => true;
 
     protected override async Task ShowAsync(CommandRun run)

@@ -183,7 +183,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
 
         var present = (await cluster.Site.TypesAsync(cancellation))[slot.Name].FirstOrDefault(declared);
         if (TaskDefinitionSpec.MemoryMiB(declared) > TaskDefinitionSpec.MemoryMiB(present))
-            return $"to move the slot to instance type {declared}, run {Advice.Deploy}";
+            return $"your profile already specifies the larger instance type {declared}; to apply it, run {Advice.Deploy}";
 
         var (setting, file) = (GroupDefault.TypeSettingOf(infra, slot.Group), ParameterFile.For(context.Settings.Profile));
         var larger = InstanceTypes.Larger(present) ?? "a type with more memory";

@@ -25,8 +25,8 @@ internal sealed partial class CallerWorkflows
     }
 
     /// <summary>
-    /// True to add a condition to each production job that lacks it. The condition makes the job wait for a manual start when the variable
-    /// PRODUCTION_BY_HAND is true.
+    /// Whether to add an <c>if:</c> condition to the GitHub Actions jobs that deploy production. With this condition, setting the
+    /// repository variable PRODUCTION_BY_HAND to true skips those jobs unless the workflow was started manually.
     /// </summary>
     public bool AddsGate { get; init; }
 
@@ -109,17 +109,20 @@ internal sealed partial class CallerWorkflows
         var lacksFolder = _top != _root && calls.Any(call => call.Folder is null);
         if (lacksFolder && !Directory.Exists(Path.Combine(_top, "images", "elasticsearch")))
         {
-            Warnings.Add($"{file} does not specify a folder. "
-                + $"If the workflow is for this cluster, add 'folder: {_folder}' under 'with:' and run Update.");
+            Warnings.Add($"{file} does not say which folder contains its cluster. If the workflow is for this cluster, "
+                + $"add 'folder: {_folder}' under 'with:' in each job that plans, deploys or checks the cluster. Then run Update again.");
         }
 
         var own = calls.FindAll(call => Path.GetRelativePath(_root, Path.Combine(_top, call.Folder ?? ".")) == ".");
         return own is [] ? [] : all.FindAll(call => own.Contains(call) || !call.TakesFolder);
     }
 
-    /// <param name="called">The names of Quorum's reusable workflows that are already in use for this cluster. A file that calls one of
-    /// them again is a duplicate, and is not moved.</param>
-    /// <returns>The edit that moves the workflow file to the repository root, or null if the file is not moved.</returns>
+    /// <summary>
+    /// Returns an edit that moves a workflow from the cluster's subfolder to the repository's top-level <c>.github/workflows</c>. Returns
+    /// null if the file is not moved.
+    /// </summary>
+    /// <param name="called">The reusable workflows that the top-level workflows already call for this cluster. A file that calls one of
+    /// them is a duplicate, and is not moved.</param>
     private FileEdit? MoveToTheTop(string file, HashSet<string> called, TemplateLock? source)
     {
         var text = File.ReadAllText(file).ReplaceLineEndings("\n");
@@ -128,9 +131,9 @@ internal sealed partial class CallerWorkflows
         if (File.Exists(to) || calls.Any(call => called.Contains(call.Workflow)))
         {
             Warnings.Add(
-                $"GitHub does not run {file}, because it is in a subfolder. "
-                    + $"It was not moved, because {RootWorkflowsFolder} already has a similar workflow. "
-                    + "Delete the file in the subfolder, or move it yourself.");
+                $"GitHub does not run {file}, because it is in a subfolder. Update did not move it to {RootWorkflowsFolder}, "
+                    + $"where a workflow with the same name or purpose exists. If the file is a duplicate, delete it. "
+                    + "Otherwise, move it yourself.");
             return null;
         }
 
@@ -244,9 +247,9 @@ internal sealed partial class CallerWorkflows
     }
 
     private static string WaitingWarning(string path) =>
-        $"Quorum's changes were not applied to {path}, because it may call an incompatible version of Quorum's workflows. "
-        + $"To update the file, replace it with {path}{TextMerge.Suffix}, and resolve any conflict markers. "
-        + $"Then point its 'uses:' lines to the installed version of Quorum, and delete the {TextMerge.Suffix} file.";
+        $"{path} needs a manual update, because its 'uses:' lines do not refer to the commit of the installed Quorum release. "
+            + $"The updated workflow is in {path}{TextMerge.Suffix}. In that file, point the 'uses:' lines to the installed release, "
+            + $"and resolve any conflict markers. Then move the file over the original.";
 
     /// <summary>Returns a template workflow as it would appear in this repository if the team had not edited it.</summary>
     private string AsWritten(string file, string template, Call call)
@@ -280,7 +283,8 @@ internal sealed partial class CallerWorkflows
     private static string Indent(YamlMappingNode map) => new(' ', (int)map.Children[0].Key.Start.Column - 1);
 
     /// <summary>
-    /// Adds a name prefix and a path filter, so that changes elsewhere in the repository neither start nor cancel this workflow.
+    /// Adapts a workflow to a repository that also holds other projects. A path filter limits its triggers to the cluster's folder. Its
+    /// name and concurrency group get the folder's name as a prefix, so that other projects' runs cannot cancel it.
     /// </summary>
     private string ForTheTop(string text)
     {

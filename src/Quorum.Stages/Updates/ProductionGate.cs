@@ -18,7 +18,10 @@ internal static class ProductionGate
     private const string Variable = "PRODUCTION_BY_HAND";
     private const string Condition = $"vars.{Variable} != 'true' || github.event_name == 'workflow_dispatch'";
 
-    /// <summary>Returns true for a job that deploys production without checking PRODUCTION_BY_HAND.</summary>
+    /// <summary>
+    /// Returns true if a GitHub Actions job deploys production and its <c>if:</c> ignores PRODUCTION_BY_HAND. Teams set that repository
+    /// variable to allow only manually started production deployments.
+    /// </summary>
     public static bool IsMissing(string name, YamlMappingNode job)
     {
         var inputs = ValueOf(job, "with") as YamlMappingNode ?? [];
@@ -28,8 +31,8 @@ internal static class ProductionGate
     }
 
     /// <summary>
-    /// Returns true if the condition can be added automatically. A job that already has a condition is left unchanged, because only the
-    /// team knows how to combine the two.
+    /// Returns true if Quorum can insert an <c>if:</c> line into this GitHub Actions job. The job must be in YAML block style, and must not
+    /// have an <c>if:</c> yet.
     /// </summary>
     public static bool Fits(YamlMappingNode job) => ValueOf(job, "if") is null && job.Style != MappingStyle.Flow;
 
@@ -42,8 +45,8 @@ internal static class ProductionGate
     }
 
     public static string Warning(string file, string job) =>
-        $"the variable {Variable} has no effect on the job {job} of {file}. "
-        + $"To let the variable require a manual start, add this to the job's condition: if: {Condition}";
+        $"job '{job}' in {file} ignores {Variable}, the optional GitHub variable that turns off automatic production deployments. "
+            + $"If you want to use that variable, add this condition to the job: if: {Condition}";
 
     private static bool IsWordForProduction(string word) => word.ToLowerInvariant() is "prod" or "production" or "prd";
 

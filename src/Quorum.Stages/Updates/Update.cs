@@ -23,8 +23,8 @@ internal sealed partial class Update(string root, string? packaged = null)
     private string FirstLock => Path.Combine(_packaged, "first.lock.json");
 
     /// <summary>
-    /// The file with the original workflows of early Quorum releases. It is needed because the template lock files of those releases do not
-    /// include the workflows.
+    /// The file with the GitHub workflows that early Quorum releases generated. Update uses them as the merge base for a team's edited
+    /// workflows, because those releases saved no unedited copy in the team's repository.
     /// </summary>
     private string FirstWorkflows => Path.Combine(_packaged, "first-workflows.lock.json");
 
@@ -32,7 +32,10 @@ internal sealed partial class Update(string root, string? packaged = null)
 
     private bool IsBehind => !File.Exists(OwnLock) || Read(OwnLock) != Read(PackagesLock);
 
-    /// <summary>Warns when Update has work to do. Every other command calls this at its start.</summary>
+    /// <summary>
+    /// Reminds the user to run Update if build.sh and the GitHub workflows are from another Quorum version, or if the workflows are in the
+    /// wrong folder. Every other command calls this at its start.
+    /// </summary>
     public void Remind(TextWriter errors)
     {
         if (!File.Exists(PackagesLock)) return;
@@ -45,7 +48,8 @@ internal sealed partial class Update(string root, string? packaged = null)
         }
         else if (new CallerWorkflows(root).AreMisplaced)
         {
-            errors.WriteLine($"Warning: GitHub does not run workflows in a subfolder. To move them, run {update}");
+            errors.WriteLine($"Warning: this cluster has its workflows in a subfolder of the repository, "
+                + $"where GitHub does not run them. To move them to the top-level .github/workflows, run {update}");
         }
     }
 
@@ -120,7 +124,8 @@ internal sealed partial class Update(string root, string? packaged = null)
         // A file that the team has deleted stays deleted.
         if (!File.Exists(file)) return last is null ? Written("added", file, next) : null;
 
-        // The team chooses QuorumVersion. Copy its value into the old and new template texts, so that it cannot cause a merge conflict.
+        // The team's file is updated by a three-way merge with the previous and the new release's version of that file. Give all three the
+        // team's QuorumVersion value first, so that this line never conflicts.
         var teams = Read(file);
         var version = VersionElement().Match(teams);
         if (version.Success)

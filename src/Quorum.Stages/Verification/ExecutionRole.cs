@@ -69,7 +69,8 @@ internal sealed class ExecutionRole(RoleClients role, string arn, HttpClient dow
     {
         var byName = secrets.GroupBy(each => NameOf(each.Secret.ValueFrom)).OrderBy(group => group.Key, StringComparer.Ordinal).ToList();
         if (byName.Find(group => group.Key.Contains(":secretsmanager:", StringComparison.Ordinal)) is { } other)
-            return new Failed($"{other.Key} is in Secrets Manager, which Quorum does not read; store the secret in an SSM parameter");
+            return new Failed($"a task definition uses the Secrets Manager secret {other.Key}, but Quorum reads only SSM parameters; "
+                + $"copy the secret to an SSM parameter yourself");
         var found = new Dictionary<string, Parameter>(StringComparer.Ordinal);
         foreach (var names in byName.Select(group => group.Key).Chunk(NamesPerCall))
         {

@@ -28,7 +28,8 @@ public static class Preflight
         var checks = VerifyChecks.All.Where(check => names.Contains(check.Name) && !skipped.Contains(check.Name));
         var made = VerifyResult.Of(facts, checks, progress, default, default);
         // Skipping the check of the account is not offered: the run would change another account.
-        made.Require("Nothing was changed yet", names.Intersect(BeforeTheFirstChange).Any() ? null : OrSkip);
+        made.Require(
+            "A check stopped the run. Nothing was changed yet", names.Intersect(BeforeTheFirstChange).Any() ? null : OrSkip);
         (string What, IEnumerable<string> Names)[] parts =
         [
             ("passed", made.Names(Verdict.Pass)),

@@ -26,7 +26,10 @@ internal static class VerificationExtensions
             return account.Fact.Value;
         }
 
-        /// <summary>Checks the account only on AWS. The embedded AWS has one account, and may be down in a dry run.</summary>
+        /// <summary>
+        /// Checks that the credentials belong to the profile's AWS account. Skips the check for the embedded AWS, which has only one
+        /// account and may not be running during a dry run.
+        /// </summary>
         public async Task CheckAccountOnAwsAsync(IProgress<StageProgress> progress, CancellationToken cancellation)
         {
             if (context.Settings.Cloud == CloudKind.Aws) await context.CheckAccountAsync(progress, cancellation);

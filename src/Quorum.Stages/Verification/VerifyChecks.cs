@@ -36,7 +36,9 @@ public static class VerifyChecks
                 var arn => Pass($"the caller is {arn}"),
             }),
         new("execution-role", Role,
-            $"To set the role's trust policy, run {Advice.ProvisionInfra}; whoever runs Verify needs sts:AssumeRole on the role",
+            $"Quorum assumes the ECS task execution role to test its permissions. "
+                + $"Check that your own IAM policy allows sts:AssumeRole on that role. If it does, restore the role's trust policy: "
+                + $"{Advice.ProvisionInfra}",
             facts => facts.RoleSession.Judge(arn => Pass($"assumed as {arn}"))),
         new("image", Role,
             "Check that ImagePlatform matches the slots' architecture (linux/amd64+linux/arm64 builds both). "
@@ -45,8 +47,8 @@ public static class VerifyChecks
                 ? Pass($"{image.Reference} exists for {facts.Platform}")
                 : Fail($"{image.Reference} is for {string.Join(", ", image.Platforms)}, but the slots run {facts.Platform}"))),
         new("secrets", Role,
-            $"To create missing parameters, run {Advice.ProvisionInfra}; if access is denied, check that the execution role's policy "
-                + "lists the parameter",
+            $"If an SSM parameter that Quorum created is missing, run {Advice.ProvisionInfra}; if access is denied, "
+                + $"check that the execution role's policy lists the parameter",
             facts => facts.Secrets.Judge(secrets => Of(
                 [.. secrets.Where(secret => !secret.Readable).Select(secret => $"{secret.Parameter} ({secret.Names}) does not exist")],
                 $"{secrets.Count} parameters"))),
@@ -64,7 +66,8 @@ public static class VerifyChecks
         new("slots-registered", Slots,
             "If a slot is not registered, read journalctl -u quorum-slot and /var/log/ecs/ecs-agent.log on its instance "
                 + "(Session Manager), or replace the instance with the RefreshInstances target and --slot-to-refresh. "
-                + $"If a slot is registered twice, deregister the dead instance: {Advice.ProvisionInfra}",
+                + $"If a slot is registered twice, ECS probably still lists its previous instance. To deregister terminated instances, "
+                + $"run {Advice.ProvisionInfra}",
             facts => facts.ContainerInstances.Judge(instances => Of(
                 [
                     .. facts.Slots.Select(slot => slot.Name).Except(instances.Select(instance => instance.Slot))
@@ -140,9 +143,8 @@ public static class VerifyChecks
                     : $"others have added {Words.Count(rules.Harmless, "rule")} to the security groups, "
                         + "but no added rule is open to the internet or on the transport port"))),
         new("bastion", Network,
-            "If the bastion hangs, terminate it, and Auto Scaling will replace it (do not terminate a slot's instance). "
-                + "If no bastion runs, check its Auto Scaling group. "
-                + "The Connect target and ClusterAccess = ssm need the bastion",
+            "Find the bastion's Auto Scaling group in the EC2 console. If the group has no instance, its activity history says why. "
+                + "If the group's instance is offline in Systems Manager, terminate that instance, and Auto Scaling will replace it",
             facts => facts.Bastion.Judge(bastion => (bastion.PingStatus, bastion.Needed) switch
             {
                 ("Online", _) => Pass($"{bastion.InstanceId} is Online"),
@@ -152,7 +154,7 @@ public static class VerifyChecks
         new("service-linked-role", Account,
             "To create the service-linked role of ECS, run aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
             facts => facts.Slots.Count(slot => slot.NeedsMemory > 0) is > 0 and var running
-                ? Pass($"ECS runs {running} services with this role")
+                ? Pass($"the service-linked role of ECS exists, since ECS already runs {running} services")
                 : Skip("no service runs yet; ECS creates this role with the first service, and the deploy role allows that")),
         new("quotas", Account,
             "Request an increase in Service Quotas (EC2, Running On-Demand Standard instances, in vCPU)",
@@ -169,8 +171,8 @@ public static class VerifyChecks
                 ? Skip("no snapshot repository is registered")
                 : Pass($"every node reads and writes {string.Join(", ", repositories)}"))),
         new("backup-bucket", Cluster,
-            $"Turn on the bucket's versioning, "
-                + $"and add the statements in artifacts/{BackupCheck.BucketPolicyFile} to its policy ({Advice.Docs("backups")})",
+            $"If versioning is off, turn it on. If access is denied, have the bucket's owner add the statements in "
+                + $"artifacts/{BackupCheck.BucketPolicyFile} to the bucket policy ({Advice.Docs("backups")})",
             facts => facts.BackupBucket.Judge(Pass)),
         new("alarm-mails", Cluster,
             AlarmAudience.Remedy.ToString(),
@@ -212,7 +214,8 @@ public static class VerifyChecks
         var cpus = missing.Sum(slot => InstanceTypes.Find(slot.InstanceType)?.VirtualCpus ?? 0);
         return Skip(
             $"{string.Join(", ", missing.Select(slot => slot.Name))} {(missing.Count == 1 ? "has" : "have")} no running instance; {cpus} "
-                + "more vCPUs are needed. To see the quota, run aws service-quotas get-service-quota --service-code ec2 --quota-code "
+                + "more vCPUs are needed. Quorum does not check whether your EC2 quota allows that. To see the quota, "
+                + "run aws service-quotas get-service-quota --service-code ec2 --quota-code "
                 + StandardInstances);
     }
 }

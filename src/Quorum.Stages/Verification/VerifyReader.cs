@@ -238,7 +238,7 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         var ways = await new BastionLookup(aws.Ec2, aws.Ssm, infra.ClusterName, clock).ReadAsync(cancellation);
         if (!needed && ways.All(way => way.Slot.Length > 0)) return new Skipped("no bastion runs, and ClusterAccess = direct needs none");
         return (ways.FirstOrDefault(way => way.IsOnline) ?? ways.FirstOrDefault()) is not { } best
-            ? new Failed("ClusterAccess = ssm, but neither a bastion nor a slot runs")
+            ? new Failed("no instance is running through which Quorum could reach the cluster (ClusterAccess = ssm)")
             : new BastionFact(
                 best.Slot.Length == 0 ? best.InstanceId : $"{best.InstanceId} of {best.Slot} (acting as the bastion)", best.PingStatus,
                 needed);

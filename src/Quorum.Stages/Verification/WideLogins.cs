@@ -10,7 +10,10 @@ namespace Quorum.Verification;
 /// </summary>
 internal static class WideLogins
 {
-    /// <returns>The outcome, with a warning and a next step for each such application.</returns>
+    /// <summary>
+    /// Adds a warning and advice to the outcome for each application that still has the broader Elasticsearch permissions that an earlier
+    /// Quorum release granted.
+    /// </summary>
     public static async Task<StageOutcome> AddToAsync(
         StageOutcome outcome, ClusterAccounts accounts, CancellationToken cancellation)
     {
@@ -31,12 +34,13 @@ internal static class WideLogins
 
     private static string WarningFor(string name) =>
         $"{name} has the wide permissions of an earlier Quorum release. "
-        + "With a rollover, clone, split or shrink, this application can take "
-        + "another application's index name, and then read or block that application's writes";
+        + "It can name another application's index as the target of a rollover, clone, split or shrink, "
+        + "and then read or block that application's writes";
 
     private static Remedy AdviceToNarrow(Account account)
     {
-        var condition = $"if {account.Name} does not need rollover, clone, split or shrink";
+        var condition = $"if {account.Name} does not call the rollover, clone, split or shrink API itself "
+            + "(lifecycle policies are not affected)";
         if (account.Declared)
             return $"{condition}: add \"rights: narrow\" to its entry in cluster/users.yml, then run {Advice.Deploy}";
 

@@ -44,8 +44,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         settings.Cloud == CloudKind.Aws ? Problem.Of(() => before.Place.RequireSameHome(before.Home)) : null);
 
     /// <summary>
-    /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. Resources are compared only if the earlier
-    /// plan and the current plan are for the same stack. A separate check reports a different stack.
+    /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. The update is predicted by comparing the
+    /// checkout with the saved plan that was passed to <c>--since</c>.
     /// </summary>
     public Problem? UnsafeUpdate() => Together(
         OtherStack() is null ? Problem.Of(RequireSafe) : null,
@@ -62,8 +62,8 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
         if (refusal.Cause is { } cause && BalancerGuard.HasStopped(cause)) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
-        Remedy inTheProfile = $"in a pull request, you cannot pass flags, so edit {profile}: "
-            + $"for --allow, add \"allow\": [\"NAME\"] to InfraOptions (NAME is the flag's value); for --allow-versions, set AllowVersions";
+        Remedy inTheProfile = $"if the advice above names a flag, put it in {profile}, because a pull request cannot pass flags: "
+            + $"for --allow NAME, add \"allow\": [\"NAME\"] to InfraOptions; for --allow-versions, set AllowVersions";
         return new(refusal.What, refusal.Remedy.Then(inTheProfile));
     }
 

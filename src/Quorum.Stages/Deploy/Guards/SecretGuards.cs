@@ -15,7 +15,8 @@ internal static class SecretGuards
         var lost = await LostParameters.FindAsync(run.Context, run.Cancellation);
         var signed = lost.OfTasks.Where(name => name == lost.Names.TrustedCas || IsOfASlot(name)).ToList();
 
-        // Users are allowed to delete the CA's key. Lost certificates then cannot be reissued, and exist only on the running nodes.
+        // Certificates that are missing from SSM can be reissued only if the CA's private key is still in SSM. Without that key, the
+        // deployment is refused.
         var store = new SecretStore(run.Context.Aws.Ssm, Redaction.Shared);
         var canSign = signed is [] || await store.ReadAsync(lost.Names.CurrentCa, run.Cancellation) is not null;
         return new(run.Settings, lost, canSign ? [] : signed);

@@ -60,8 +60,8 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             PushesImage = digest is null,
             Stack = stack,
 
-            // The embedded AWS reports a changed stack even if an edited setting has no effect. To detect a real change there, compare the
-            // stack's outputs.
+            // The embedded AWS reports a stack change even for an edit that has no effect. For a local cluster, therefore compare the
+            // planned stack outputs with the deployed outputs instead.
             ChangesOutputs = context.Settings.Cloud == CloudKind.Aws ? stack?.ChangesState == true : infra.ChangesOutputs,
             ChangesDeclared = declared.Changes,
             Kibana = await ClusterKibana.PlanAsync(context, roll.Cluster, checkout.Image, cancellation),

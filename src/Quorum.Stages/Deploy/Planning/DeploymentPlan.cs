@@ -5,9 +5,11 @@ using Quorum.Foundation;
 
 namespace Quorum.Pipeline;
 
+/// <summary>The result of the Plan command: what Deploy would do.</summary>
 /// <param name="Roll">The roll's steps with their reasons, or an explanation of why they are not known yet.</param>
 /// <param name="Mermaid">A diagram of the topology, which is also written to <c>artifacts/topology.mmd</c>.</param>
-/// <param name="Kept">The data that is saved for comparison with a later plan.</param>
+/// <param name="Kept">The content of <c>artifacts/plan.json</c>. A later <c>Plan --since</c> reads that file to show what a pull request
+/// changes.</param>
 public sealed record DeploymentPlan(
     string Image, string Infra, string Roll, string Mermaid, bool Changes, KeptPlan Kept)
 {

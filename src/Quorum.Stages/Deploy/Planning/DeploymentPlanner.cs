@@ -51,7 +51,8 @@ internal sealed class DeploymentPlanner(StageContext context)
             var before = new EarlierCluster(Settings, earlier);
             return before.IsOfAnotherCluster
                 ? await UncomparedAsync(
-                    "the plan passed to --since describes a different cluster. Deploy would not change that cluster", cancellation)
+                    "the file passed to --since describes a different cluster than your profile. "
+                        + "The profile's cluster is therefore shown as new, and the other cluster is not affected", cancellation)
                 : await new PlanComparison(Settings, _checkout, before).ReadAsync(cancellation);
         }
 

@@ -33,8 +33,8 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
     public StackHome Home => StackHome.Of(Graph.Stack, Setting("stateBackend"));
 
     /// <summary>
-    /// The Elasticsearch version that is assumed to be running. Empty if the earlier plan's base image was unpinned, because such a plan
-    /// cannot have been deployed to AWS.
+    /// The running Elasticsearch version, according to the saved plan that was passed to <c>--since</c>. Empty if that plan cannot have
+    /// been deployed: on AWS, Deploy refuses a base image that is not pinned to a digest.
     /// </summary>
     public string[] Running => earlier is { Version: { } version, Unpinned: null } ? [version] : [];
 

@@ -50,7 +50,7 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             ChangesDeclared = checkout.Declarations.DiffersFrom(_earlier.Declared),
             Kibana = KibanaChange(kept.KibanaTag),
             Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. OfDefinitions(kept)],
-            Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"apply what is new in Quorum {QuorumRelease.Own}")],
+            Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"be the first deployment with Quorum {QuorumRelease.Own}")],
             Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
             Basis = Basis(),
             Differences = _earlier.Manifest is null

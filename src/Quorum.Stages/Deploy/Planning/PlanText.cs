@@ -27,8 +27,8 @@ internal sealed class PlanText(DeploymentPlan plan, string subject)
         plan.Effects.SelectMany(effect => effect.Lines is [] && plan.Refusal is not null ? [effect.Brief] : effect.Lines);
 
     /// <summary>
-    /// The plan's warnings. If the plan is refused, the warning that an administrator is needed is omitted, because Quorum would refuse the
-    /// administrator's run too.
+    /// The plan's warnings. If deploying the plan requires an AWS administrator, the first warning says so. That warning is left out if a
+    /// safety check has failed, because an administrator could not deploy the plan either.
     /// </summary>
     private IEnumerable<string> Warnings =>
         plan is { Refusal: null, Administrator: { } needed } ? [needed, .. plan.Warnings] : plan.Warnings;

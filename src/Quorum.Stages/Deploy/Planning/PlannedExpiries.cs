@@ -25,8 +25,9 @@ internal sealed class PlannedExpiries(ExpiryList list)
         return new(await new ExpiryReader(cluster).ReadAsync(cancellation));
     }
 
-    /// <summary>Returns the effects on API keys. Certificates are covered by the roll's preview.</summary>
-    /// <param name="changesFolder">True if <c>cluster/</c> changes, which may remove a login or its key.</param>
+    /// <summary>Returns the plan's entry for the API keys that Deploy would replace because they expire soon.</summary>
+    /// <param name="changesFolder">Whether <c>cluster/</c> has changed. If so, the entry notes that a key may be removed instead of
+    /// replaced.</param>
     public IEnumerable<PlanEffect> Effects(bool changesFolder)
     {
         var unless = changesFolder ? ", unless a change in cluster/ removes it" : "";

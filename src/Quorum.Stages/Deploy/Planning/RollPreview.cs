@@ -41,7 +41,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
     public IReadOnlyList<SlotNote> Restarts { get; private init; } = [];
 
     /// <summary>
-    /// A warning that an earlier rollback prevents Deploy from changing the nodes' configuration. Null if Deploy is not blocked.
+    /// A warning that Deploy would not update the nodes, because the checkout still contains changes that were rolled back. Null if Deploy
+    /// may update the nodes.
     /// </summary>
     public string? Held { get; private init; }
 
@@ -72,14 +73,15 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         }
         catch (StageException unknown) when (unknown is not WrongStackException)
         {
-            return new($"the steps are not known yet: {unknown.Message}{Environment.NewLine}", true, cluster);
+            return new($"the steps cannot be predicted: {unknown.Message}{Environment.NewLine}", true, cluster);
         }
     }
 
     private async Task<RollPreview> WithSpotAsync(StageContext context, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         var onSpot = await AwsFailures.Explain(
-            "The slots could not be checked for Spot instances", "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances",
+            "Quorum could not check for Spot instances, which a roll would replace",
+            "autoscaling:DescribeAutoScalingGroups, ec2:DescribeInstances",
             () => cluster.Spot.FindAsync(cancellation));
         var movable = await new NewInstanceTypes(context, cluster).KeepingTheirTypeAsync(onSpot, cancellation);
         if (movable.Count == 0) return this;
@@ -134,7 +136,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var roll = await RestartsAsync(context, cluster, image, steps, lives?.NextRenewal, cancellation);
         var types = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var getsCertificate = await SwitchesCertificateAsync(context, cancellation);
-        string[] certificate = getsCertificate ? ["switch port 9200 to the new certificate, once the applications trust its CA"] : [];
+        string[] certificate = getsCertificate
+            ? ["switch port 9200 to the new certificate (if its CA is new to your applications, Deploy first asks you to restart them)"]
+            : [];
         List<string> changes =
         [
             .. certificate,
@@ -256,8 +260,8 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var completeGoal = DeclaredAttributes.Add(new(goal.ClusterName, members), context.Settings);
         var seen = await cluster.ObserveAsync(completeGoal, ClusterUse.Smoke, cancellation);
 
-        // Quorum excludes a node from shard allocation or voting before it removes the node or changes its roles. These exclusions do not
-        // block a real roll, so the preview ignores them.
+        // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,
+        // for example to drain a node, so the preview must ignore them too.
         var unmarked = seen with { Cluster = new Marks(seen.Cluster, completeGoal).Hidden(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }

@@ -18,7 +18,7 @@ internal static class MembershipChecks
                 + $"To replace a wrong password, run {Advice.RotateSecrets}",
             (seen, _) => Answers(seen.Roots)),
         new("one-cluster-uuid",
-            "If a node has not joined, read its log. Start any node that does not respond. "
+            "All nodes must belong to the same cluster. If a node has not joined, read its log. Start any node that does not respond. "
                 + "Stop any node that reports a different UUID, because it has formed its own cluster. "
                 + "If a name does not resolve, wait a minute and test again: each instance writes its DNS record when it boots. "
                 + $"See {Advice.Docs("slot-will-not-start")}",
@@ -40,8 +40,8 @@ internal static class MembershipChecks
             $"Wait for any deployment in progress to finish. Then, to put the pushed image on every slot, run {Advice.RollService}",
             (_, expected) => Digest(expected)),
         new("zones",
-            $"The task's node.attr.zone must equal the slot's availability zone. Run {Advice.ProvisionInfra}, then register the "
-                + "correct task definition with RollService",
+            $"The task's node.attr.zone must equal the slot's availability zone. To regenerate the task definitions, "
+                + $"run {Advice.ProvisionInfra}, then run the RollService target",
             (seen, expected) => seen.Nodes.Judge(nodes => Zones(nodes, expected))),
     ];
 
@@ -65,7 +65,8 @@ internal static class MembershipChecks
         return Of(
             [
                 .. roots.Where(root => root.Value.Value is null).Select(root => root.Value.IsRefused
-                    ? $"{root.Key} responds with 401, which is typical of a node that has not joined"
+                    ? $"{root.Key} probably has not joined the cluster: it responds with 401, "
+                        + $"as a node does when it cannot reach the security index"
                     : $"{root.Key} does not respond: {root.Value.Error}"),
                 .. roots.Where(root => root.Value.Value is { Formed: false }).Select(root => $"{root.Key} has not joined a cluster"),
                 .. clusters.Where(_ => clusters.Count > 1)

@@ -184,8 +184,8 @@ public sealed record SmokeObservation
     }
 
     /// <summary>
-    /// Awaits a request to one node, and returns a 401 response as that node's error instead of throwing. A wrong password is still
-    /// detected, because other requests, such as the cluster health request, do throw on a 401.
+    /// Awaits a request to one node, and returns a 401 response as that node's error instead of throwing. A node that has not joined the
+    /// cluster cannot read the security index, so it rejects even a correct password.
     /// </summary>
     private static async Task<Reading<T>> OfOneNodeAsync<T>(Task<T?> read) where T : class
     {
@@ -223,8 +223,8 @@ public sealed record SmokeObservation
         var queued = new HashSet<string>();
         foreach (var copy in waiting.DistinctBy(copy => copy.ShardName))
         {
-            // Limit the number of allocation explain requests. If all replicas up to the limit are only waiting for their turn to recover,
-            // assume the same of the remaining replicas. If that is wrong, a later check notices once fewer replicas are waiting.
+            // To limit the number of allocation explain requests, check only a sample of the unassigned replicas. If all of those are just
+            // waiting for their turn to recover, assume that the others are too.
             if (queued.Count < MostExplained && !await IsQueuedAsync(client, copy, cancellation)) break;
 
             queued.Add(copy.ShardName);
@@ -241,7 +241,8 @@ public sealed record SmokeObservation
         }
         catch (ElasticsearchException)
         {
-            // The index may just have been deleted. Treat the replica as not queued; the smoke test then retries with a new shard list.
+            // The allocation explain request fails if the index was just deleted. Report the replica as unassigned for now: the smoke test
+            // will retry with a fresh list of shards.
             return false;
         }
     }
