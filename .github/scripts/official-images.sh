@@ -27,7 +27,7 @@ status_says() {
   local said
   for _ in {1..30}; do
     said=$(build Status 2>&1) || true
-    if grep "refuses the pipeline's password" <<<"$said"; then exit 1; fi
+    if grep "refuses Quorum's own password" <<<"$said"; then exit 1; fi
     if grep -E "$1" <<<"$said"; then return; fi
     sleep 5
   done

@@ -53,7 +53,8 @@ public interface IClusterParameters : INukeBuild
     sealed string? RepositoryName => TryGetValue(() => RepositoryName);
 
     // The property cannot be named Kibana, because a target has that name.
-    [Parameter("Whether the cluster has Kibana (./build.sh Docs kibana)", Name = "Kibana")]
+    [Parameter("Whether the cluster has Kibana; set it in the profile, so that later deployments keep Kibana "
+        + "(./build.sh Docs kibana)", Name = "Kibana")]
     [ReadAs(ParameterKind.Switch)]
     sealed string? HasKibana => TryGetValue(() => HasKibana);
 
@@ -67,15 +68,15 @@ public interface IClusterParameters : INukeBuild
     [Parameter("A file in images/elasticsearch to use instead of config/elasticsearch.yml, e.g. elasticsearch.staging.yml")]
     sealed string? ElasticsearchYml => TryGetValue(() => ElasticsearchYml);
 
-    [Parameter("Name of another profile whose files in the cluster/ folder this profile also uses; "
-        + "for example, 'prod' also applies cluster/users.prod.yml")]
+    [Parameter("Reuses another profile's files: for example, 'prod' applies cluster/users.prod.yml to this cluster too. "
+        + "This profile's own files take precedence")]
     sealed string? ClusterFilesOf => TryGetValue(() => ClusterFilesOf);
 
     [Parameter("Platform of the image: 'linux/amd64', 'linux/arm64', or 'linux/amd64+linux/arm64' for a multi-platform image")]
     [ReadAs(ParameterKind.Names)]
     sealed string? ImagePlatform => TryGetValue(() => ImagePlatform);
 
-    [Parameter("How REST calls reach the cluster: 'direct' or 'ssm' (through the bastion)")]
+    [Parameter("How REST calls reach the cluster: 'direct' (locally or inside the VPC) or 'ssm' (from outside, through the bastion)")]
     sealed string? ClusterAccess => TryGetValue(() => ClusterAccess);
 
     [Parameter("The path of AWS's session-manager-plugin, if it is not on PATH. Quorum uses it to open a tunnel to the cluster. "
@@ -85,7 +86,7 @@ public interface IClusterParameters : INukeBuild
     [Parameter("Whether a new cluster uses TLS and authentication: 'on' or 'off'; only the embedded AWS allows 'off'")]
     sealed string? ClusterSecurity => TryGetValue(() => ClusterSecurity);
 
-    [Parameter("Safety rules to skip, joined by +; skipped rules are recorded in the run's result")]
+    [Parameter("Safety rules to skip, joined by +, e.g. zero-replicas (./build.sh Docs rules)")]
     [ReadAs(ParameterKind.Names)]
     sealed string? SkipRules => TryGetValue(() => SkipRules);
 
@@ -98,12 +99,12 @@ public interface IClusterParameters : INukeBuild
     [ReadAs(ParameterKind.Switch)]
     sealed string? WriteProof => TryGetValue(() => WriteProof);
 
-    [Parameter("RotateSecrets, Deploy: confirms that your applications have been restarted and now trust the new CA, "
-        + "so the nodes may switch to certificates from that CA")]
+    [Parameter("RotateSecrets, Deploy: confirms that you have restarted your applications since Quorum replaced or renewed "
+        + "the cluster's CA certificate, so they trust the new one")]
     sealed bool ClientsRestarted => TryGetValue<bool?>(() => ClientsRestarted) ?? false;
 
     [Parameter("Allows an Elasticsearch version that Quorum refused because of known problems. "
-        + "Pass the problem names from the error message, joined by +; they are recorded in the run's result")]
+        + "Pass the problem names from the error message, joined by +, e.g. released-earlier")]
     [ReadAs(ParameterKind.Names)]
     sealed string? AllowVersions => TryGetValue(() => AllowVersions);
 
@@ -113,7 +114,7 @@ public interface IClusterParameters : INukeBuild
     sealed string? InfraOptions => TryGetValue(() => InfraOptions);
 
     [Parameter("Allows a change that Quorum refused, such as replacing or deleting a resource. "
-        + "Pass the names from the error message, joined by +, e.g. es-a2-data")]
+        + "Pass the names from the error message, joined by +, e.g. es-a2-data for the data volume of slot es-a2")]
     [ReadAs(ParameterKind.Names)]
     sealed string? Allow => TryGetValue(() => Allow);
 

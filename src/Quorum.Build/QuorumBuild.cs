@@ -34,7 +34,7 @@ public abstract class QuorumBuild
     /// <summary>Updates the repository's files after <c>QuorumVersion</c> has changed.</summary>
     public Target Update => _ => _
         .Description(
-            "Updates build.sh, the project files and the workflows to match the Quorum version, "
+            "Updates build.sh, the project files and the workflows after you change the Quorum version, "
             + "and keeps your edits")
         .Executes(() => Session.RunAsync(Session.Commands.Update));
 
@@ -62,7 +62,7 @@ public abstract class QuorumBuild
 
     /// <summary>Opens Kibana on this machine.</summary>
     public Target Kibana => _ => _
-        .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME writes that user's credentials to a file")
+        .Description("Opens Kibana on 127.0.0.1 until Ctrl+C; --connect-as NAME saves that login in a file, for you to sign in with")
         .Executes(() => Session.RunAsync(Session.Commands.Kibana));
 
     /// <summary>Changes what the next deployment puts into the keystore.</summary>
@@ -84,12 +84,12 @@ public abstract class QuorumBuild
 
     /// <summary>Recovers the cluster after a certificate has expired.</summary>
     public Target RenewCertificates => _ => _
-        .Description("Recovers from an expired certificate: issues new certificates, then restarts all affected nodes at once")
+        .Description("Recovers from an expired certificate: issues new certificates, then restarts all affected nodes at the same time")
         .Executes(() => Session.RunAsync(Session.Commands.RenewCertificates));
 
     /// <summary>Renews certificates before they expire, without deploying any change from the checkout.</summary>
     public Target RenewDue => _ => _
-        .Description("Renews certificates that expire soon, in a rolling restart; deploys no changes from this checkout")
+        .Description("Renews certificates that expire soon, in a rolling restart; ignores undeployed changes in this checkout")
         .Executes(() => Session.RunAsync(Session.Commands.RenewDue));
 
     /// <summary>Shows what was deployed.</summary>

@@ -56,7 +56,7 @@ public sealed class BaselineTests
 
     private static string Table(BaselineResult[] results, bool isLoaded)
     {
-        var text = new StringBuilder("| slots | Quorum | one at a time | gain | plain ECS | its red moments |\n");
+        var text = new StringBuilder("| slots | Quorum | one at a time | gain | plain ECS | shard outages under plain ECS |\n");
         text.Append("|---:|---:|---:|---:|---:|---:|\n");
         foreach (var size in results.Where(result => result.IsLoaded == isLoaded).GroupBy(result => result.Slots))
         {

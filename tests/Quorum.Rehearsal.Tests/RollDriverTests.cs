@@ -63,7 +63,7 @@ public sealed class RollDriverTests
         var roll = new ModelRoll(ModelRoll.Cluster(2, ChangeKind.BrokenVersion, B2));
         var halted = roll.Run(NewRevision(roll));
         Assert.Equal((RollEnd.Halted, "version-cannot-go-back"), (halted.End, halted.Decision.Why!.Name));
-        foreach (var part in (string[])["(1) fix forward", "every shard has a started copy outside es-b2", "(4) restore"])
+        foreach (var part in (string[])["(1) either fix forward", "every shard has a started copy outside es-b2", "(4) or restore"])
         {
             Assert.Contains(part, halted.WayOut, StringComparison.Ordinal);
         }

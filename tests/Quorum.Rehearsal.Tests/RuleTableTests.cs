@@ -10,7 +10,7 @@ public sealed class RuleTableTests
     [Fact]
     public void Rules_InOrder_AreTheTableInTheDocs()
     {
-        var table = new StringBuilder("| rule | blocks a restart when | waits |\n|---|---|---|\n");
+        var table = new StringBuilder("| rule | blocks the next restart when | the roll halts |\n|---|---|---|\n");
         foreach (var rule in AllRules.InOrder)
         {
             table.Append(CultureInfo.InvariantCulture, $"| `{rule.Name}` | {rule.BlocksWhen} | {Waits(rule.Patience(Policy.Default))} |\n");
@@ -21,8 +21,8 @@ public sealed class RuleTableTests
 
     private static string Waits(TimeSpan patience) => patience switch
     {
-        { Ticks: 0 } => "no",
-        { TotalHours: >= 1 } => string.Create(CultureInfo.InvariantCulture, $"{patience.TotalHours} h"),
-        _ => string.Create(CultureInfo.InvariantCulture, $"{patience.TotalMinutes} min"),
+        { Ticks: 0 } => "at once",
+        { TotalHours: >= 1 } => string.Create(CultureInfo.InvariantCulture, $"if still blocked after {patience.TotalHours} h"),
+        _ => string.Create(CultureInfo.InvariantCulture, $"if still blocked after {patience.TotalMinutes} min"),
     };
 }

@@ -21,7 +21,7 @@ public interface IBench : IStage
 
     Target Bench => _ => _
         .Description(
-            "Compares startup, deployments, a roll and the embedded AWS with other tools; writes artifacts/bench.md and bench.json")
+            "Times Quorum's startup, deployments, rolls and AWS emulator against alternatives; writes artifacts/bench.md and bench.json")
         .Executes(() => Session.ShowAsync(nameof(Bench), _ =>
         {
             string?[] arguments = [BenchPoints, BenchRuns is null ? null : $"runs={BenchRuns}", BenchPublish ? "publish" : null];

@@ -34,7 +34,7 @@ public interface IRehearse : IStage
     private bool ChoosesRolls => (Seeds ?? Seed ?? Replay) is not null || FromLive || Reshaping;
 
     Target Rehearse => _ => _
-        .Description("Simulates thousands of rolling restarts with random faults, and interrupts every command")
+        .Description("Simulates thousands of rolling restarts with random faults, and tests that commands resume after a crash")
         .Executes(() => Session.ShowAsync(nameof(Rehearse), async run =>
         {
             var options = Options();

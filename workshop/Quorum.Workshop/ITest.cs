@@ -31,12 +31,12 @@ public interface ITest : IStage
         .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.Ci));
 
     Target TestScheduled => _ => _
-        .Description("Runs the tests of the scheduled tier that need no real nodes")
+        .Description("Runs the slow tests that CI runs only on a schedule, except those that need real nodes")
         .After(TestScenarios)
         .Executes(() => RunTestsAsync(nameof(TestScheduled), ".Scheduled", Tier.Scheduled));
 
     Target TestFormat => _ => _
-        .Description("Checks the formatting and the using lines of the C# files that changed since the first release")
+        .Description("Checks the formatting and the using directives of the C# files that changed since the first release")
         .Executes(() => Session.ShowAsync(nameof(TestFormat), async _ =>
         {
             var files = await FormatCheck.ChangedFilesAsync(RootDirectory);

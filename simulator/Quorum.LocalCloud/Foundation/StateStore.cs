@@ -132,7 +132,7 @@ public sealed class StateStore(World world) : IDisposable
             var rest =
                 e.Number == 1
                     ? "the embedded AWS starts with an empty state, and the next deployment recreates the resources"
-                    : $"the embedded AWS loads only the {e.Offset} bytes before the damaged line, "
+                    : $"the embedded AWS loads only the AWS resources recorded in the {e.Offset} bytes before the damaged line, "
                         + "and the next deployment brings the state up to date";
             throw new HostStartException(
                 ExitCodes.DamagedState,

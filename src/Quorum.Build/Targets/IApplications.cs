@@ -10,7 +10,7 @@ public interface IApplications : ISmokeTestCluster
     sealed string? ApplicationName => TryGetValue(() => ApplicationName);
 
     [Parameter(
-        "Application: whether the login may roll over its indices ('rollover') or not ('narrow'); "
+        "Application: 'narrow' lets the login use its own indices, and 'rollover' also lets it roll them over; "
         + "by default, a new login is 'narrow' and an existing login keeps its permissions")]
     sealed string? ApplicationRights => TryGetValue(() => ApplicationRights);
 
@@ -40,8 +40,8 @@ public interface IApplications : ISmokeTestCluster
 
     [Parameter(
         "Application, Reader, Shipper, Monitoring: what these targets do with the login (an Elasticsearch user and its password): "
-        + "'create' (default), 'rotate' (adds a new login and keeps the old one), "
-        + "'retire' (removes the old login after a rotation) or 'remove'")]
+        + "'create' (default), 'rotate' (adds a second user name and password), "
+        + "'retire' (removes the old pair after a rotation) or 'remove'")]
     sealed string? LoginAction => TryGetValue(() => LoginAction);
 
     Target Application => _ => _

@@ -14,8 +14,8 @@ public interface IOperate : ISmokeTestCluster
     sealed string? ConnectAs => TryGetValue(() => ConnectAs);
 
     [Parameter(
-        "Rollback: skips the Elasticsearch checks while the cluster does not respond; "
-        + "use it only if the cluster is down")]
+        "Rollback: if the cluster is down, restarts zone by zone without checking that shards and masters stay available; "
+        + "has no effect on a cluster that responds")]
     sealed bool EcsAlone => TryGetValue<bool?>(() => EcsAlone) ?? false;
 
     [Parameter("RefreshInstances: replaces only these slots' instances, even if they are up to date, e.g. es-a1 or es-a1+es-a2")]
@@ -40,7 +40,7 @@ public interface IOperate : ISmokeTestCluster
     sealed string? KeystoreOf => TryGetValue(() => KeystoreOf);
 
     Target RotateSecrets => _ => _
-        .Description("Replaces the passwords, the CA and the certificates, in three rolling restarts")
+        .Description("Replaces the CA, the certificates and Quorum's own passwords (not the applications'), in three rolling restarts")
         .Executes(() => Session.RunAsync(Session.Commands.RotateSecrets));
 
     Target Verify => _ => _
@@ -58,7 +58,7 @@ public interface IOperate : ISmokeTestCluster
         .Executes(() => Session.RunAsync(Session.Commands.RefreshInstances));
 
     Target Rollback => _ => _
-        .Description("Rolls back the last deployment that changed the nodes, then runs the smoke test")
+        .Description("Rolls the nodes back to their previous configuration, then runs the smoke test; does not revert cluster/")
         .Triggers<ISmokeTestCluster>(test => test.Smoke)
         .Executes(() => Session.RunAsync(Session.Commands.Rollback));
 }

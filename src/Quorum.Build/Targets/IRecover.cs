@@ -11,7 +11,7 @@ public interface IRecover : ILocalCloud
         + "defaults to the newest snapshot that contains the requested data")]
     sealed string? RestoreSnapshot => TryGetValue(() => RestoreSnapshot);
 
-    [Parameter("RestoreData: indices and data streams, joined by +, e.g. books+logs-*")]
+    [Parameter("RestoreData: indices and data streams, joined by +, e.g. books+logs-*; without options, RestoreData restores all")]
     [ReadAs(ParameterKind.Names)]
     sealed string? RestoreIndices => TryGetValue(() => RestoreIndices);
 
@@ -26,7 +26,7 @@ public interface IRecover : ILocalCloud
 
     [Parameter(
         "RestoreData: where the snapshots are. Pass one of: another cluster's name; an S3 location as BUCKET/FOLDER/@REGION; "
-        + "a folder in this cluster's bucket (e.g. moved/); or 'backup' for the bucket that the backupBucket option sets")]
+        + "FOLDER/ for snapshots that you copied into this cluster's bucket; or 'backup' for backupBucket in InfraOptions")]
     sealed string? RestoreFrom => TryGetValue(() => RestoreFrom);
 
     [Parameter("RestoreData: uses the last snapshot that finished before this time, e.g. 2027-01-31T14:05Z")]

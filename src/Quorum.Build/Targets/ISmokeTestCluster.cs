@@ -6,7 +6,7 @@ namespace Quorum.Build;
 public interface ISmokeTestCluster : IRollService
 {
     Target SmokeTestCluster => _ => _
-        .Description("Deploys, then checks that the cluster is healthy and matches your configuration")
+        .Description("Runs the earlier stages of Deploy, then checks that the cluster is healthy and matches your configuration")
         .DependsOn<IRollService>(stage => stage.RollService)
         .WhenSkipped(DependencyBehavior.Execute)
         .Executes(() => Session.RunAsync(Session.Commands.SmokeTestCluster));

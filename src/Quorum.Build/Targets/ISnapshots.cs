@@ -22,6 +22,6 @@ public interface ISnapshots : ILocalCloud
         .Executes(() => Session.RunAsync(Session.Commands.Snapshot));
 
     Target RestoreDrill => _ => _
-        .Description("Tests the backup: restores an index under another name, compares the copy with the original, then deletes the copy")
+        .Description("Tests a snapshot: restores an index under another name, compares the copy with the original, then deletes the copy")
         .Executes(() => Session.RunAsync(Session.Commands.RestoreDrill));
 }

@@ -27,7 +27,7 @@ public sealed partial record InfraConfig
     [Range(1, 30)]
     public int SlotsPerZone { get; init; } = 1;
 
-    [Option("adds one slot per zone that is master-eligible and holds no data")]
+    [Option("adds one slot per zone that is master-eligible and holds no data; a shorthand for a `master` group in `NodeGroups`")]
     public bool DedicatedMasters { get; init; }
 
     [Option("instance type of the data slots; needs at least 4 GiB of memory")]
@@ -139,7 +139,7 @@ public sealed partial record InfraConfig
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
 
-    [Option("a CIDR block, no larger than /8, that may reach the bastion by SSH", Example = "203.0.113.7/32")]
+    [Option("a CIDR block (/8 to /32) that may reach the bastion's private address by SSH", Example = "203.0.113.7/32")]
     public string BastionSshCidr { get; init; } = "";
 
     [Option(
@@ -153,7 +153,7 @@ public sealed partial record InfraConfig
         1, 3, 5, 7, 14, 30, 60, 90, 120, 150, 180, 365, 400, 545, 731, 1096, 1827, 2192, 2557, 2922, 3288, 3653)]
     public int LogRetentionDays { get; init; } = 30;
 
-    [Option("the encryption key: `aws` for AWS-managed keys, `own` for a key that this stack creates, or a key's ARN")]
+    [Option("the encryption key: `aws` for AWS-managed keys, `own` to have Quorum create a key, or the ARN of your key")]
     [Matches($@"^own\z|{KeyArn}", "\"aws\" (AWS-managed keys), \"own\" (Quorum creates a key), or the ARN of a KMS key, not an alias")]
     public string KmsKey { get; init; } = "aws";
 
@@ -161,7 +161,7 @@ public sealed partial record InfraConfig
     public string HttpsCertificate { get; init; } = "";
 
     [Option(
-        "the IAM permissions boundary: `own` (Quorum creates one that allows only what the nodes' IAM roles need), "
+        "the IAM permissions boundary: `own` (Quorum creates boundaries for the cluster's roles, but not for GitHub's roles), "
             + "`off` (none), or the ARN of your policy, which applies to every role")]
     [Matches($@"^off\z|{PolicyArn}", "\"own\" (Quorum creates the boundary), \"off\" (no boundary), or the ARN of an IAM policy")]
     public string PermissionsBoundary { get; init; } = "own";
@@ -214,7 +214,9 @@ public sealed partial record InfraConfig
     [Matches(KeyArn, "the ARN of a key, not of an alias")]
     public string BackupKey { get; init; } = "";
 
-    [Option("time between snapshots in the backup bucket", Example = "6h", Needs = "backupBucket", Quiet = true)]
+    [Option(
+        "time between snapshots to the backup bucket; they are taken separately, not copied from the primary repository",
+        Example = "6h", Needs = "backupBucket", Quiet = true)]
     [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
     public string BackupInterval { get; init; } = "30m";
 
@@ -287,14 +289,15 @@ public sealed partial record InfraConfig
     internal string KibanaTargetGroup { get; init; } = "";
 
     [Option(
-        "the GitHub repository that may deploy, as `owner@owner-id/repository@repository-id`; if empty, GitHub gets no access",
+        "the GitHub repository that may deploy, as `owner@owner-id/repository@repository-id` "
+            + "([how to find the ids](getting-to-aws.md#4-the-profile)); if empty, GitHub gets no access",
         Example = "octo-org@1234/search@9012")]
     public string GitHubRepository { get; init; } = "";
 
     [Option("the GitHub environment whose workflows may assume the deploy role", Example = "live")]
     public string GitHubEnvironment { get; init; } = "production";
 
-    [Option("the branch whose workflows may assume the nightly smoke test's read-only IAM role", Example = "trunk")]
+    [Option("the branch whose workflows may assume the nightly role, which is read-only", Example = "trunk")]
     public string GitHubBranch { get; init; } = "main";
 
     [Option("lets pull requests run Plan with a read-only IAM role; meant for staging, as unreviewed code can then read the nodes' logs")]

@@ -23,7 +23,7 @@ public static class AllRules
 
     internal static readonly RollRule KeepsShards = new(
         ShardRules.Name,
-        "a shard copy fails to start on a slot, or a restarted slot no longer matches the allocation filter of one of its indices",
+        "a shard copy fails to start on a slot, or a restarted slot's new node attributes fail an allocation filter of its indices",
         NoWait,
         ShardRules.KeepsShards);
 
@@ -78,7 +78,7 @@ public static class AllRules
         GracefulStop,
         new("capacity", "a slot that would restart has no ACTIVE ECS instance with a connected agent", ShortWait, NodeRules.Capacity),
         Green,
-        new("pending-tasks", "the master has too many pending tasks", ShortWait, ClusterRules.PendingTasks),
+        new("pending-tasks", "the master has more than 20 pending tasks", ShortWait, ClusterRules.PendingTasks),
         new("one-zone", "slots in more than one zone would be down at the same time", Recovery, TopologyRules.OneZone),
         new(
             "voters-under-half",
@@ -99,7 +99,7 @@ public static class AllRules
         new("tier-keeps-a-member", "a tier has several nodes, and all would restart together", ShortWait, TopologyRules.TierKeepsMember),
         new(
             "wait-for-active-shards",
-            "an index would have fewer active shard copies than its writes require",
+            "an index would have fewer active shard copies than its setting `index.write.wait_for_active_shards` requires",
             NoWait,
             CopyRules.WaitForActiveShards),
         new("disk-low-watermark", "a data disk is above the low watermark", NoWait, NodeRules.DiskLowWatermark),

@@ -26,7 +26,8 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         var whyNot = await cluster.WhyAwayAsync(run.Cancellation) ?? await TryLoginsAsync();
         if (whyNot is null) return;
 
-        run.Progress.Warn($"Quorum cannot add or remove logins now, and will try again after the roll: {whyNot}");
+        run.Progress.Warn($"Quorum cannot add or remove logins now, and will try again after the roll, "
+            + $"which may fix the cause: {whyNot}");
     }
 
     public async Task<T> WatchAsync<T>(Task<T> step)

@@ -43,8 +43,10 @@ public static class LostConnection
                 $"AWS throttled a request on its way to Elasticsearch: {error.Message}", $"wait a minute, then run {Advice.Again}", error),
             ElasticsearchException { IsTemporary: true } => new StageException(
                 $"Elasticsearch does not respond: {error.Message}",
-                $"check which slots are running with {Advice.Status}; "
-                    + $"if the cluster has been down since a roll, run {Advice.Rollback.With("--ecs-alone")}",
+                $"if the error names the bastion, SSM or TLS, fix that cause; "
+                    + $"otherwise check which slots are running with {Advice.Status}; "
+                    + $"if the cluster has been down since a roll, roll back without waiting for Elasticsearch to respond: "
+                    + $"{Advice.Rollback.With("--ecs-alone")}",
                 error),
             ElasticsearchException =>
                 new StageException($"Elasticsearch refused a call: {error.Message}", Advice.Status, error),

@@ -54,7 +54,7 @@ public sealed class AwsProfileTests
         }
 
         Assert.Matches(
-            "3 slots rolled in 3 sets, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "bash build.sh Deploy"));
+            "3 slots rolled in 3 steps, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "bash build.sh Deploy"));
         var called = await account.ActionsAsync($"{Role}-deploy");
         foreach (var action in (string[])["ecs:UpdateService", "ecr:DescribeImages", "ssm:SendCommand", "s3:PutObject", "kms:Decrypt"])
             Assert.Contains(action, called);
@@ -76,7 +76,7 @@ public sealed class AwsProfileTests
         var plan = await PlayAsync("plan.yml", "plan / staging", "bash build.sh Plan");
         foreach (var said in (string[])["nothing to build or push", "Deploy would change nothing", "GetProducts) is not modelled"])
             Assert.Contains(said, plan, StringComparison.Ordinal);
-        Assert.DoesNotContain("not known yet", plan, StringComparison.Ordinal);
+        Assert.DoesNotMatch("not known yet|cannot be predicted", plan);
         Assert.DoesNotContain("s3:PutObject", await account.ActionsAsync($"{Role}-nightly"));
 
         // A CLI that cannot keep the volumes is refused while the cluster still runs.

@@ -54,7 +54,7 @@ public sealed class BadInputProcessTests
     [InlineData("[]", ".nuke/parameters.json = (unreadable): expected a JSON object: it holds a JSON array")]
     [InlineData("", ".nuke/parameters.json = (unreadable): expected a JSON object: the file is empty")]
     [InlineData("{}", "ZoneCount = (empty): must be set with --zone-count or in .nuke/parameters.json")]
-    [InlineData("{ \"Clowd\": \"local\" }", "Key = Clowd: not a parameter of this build; did you mean Cloud?")]
+    [InlineData("{ \"Clowd\": \"local\" }", "JSON key = Clowd: not a parameter of this build; did you mean Cloud?")]
     public async Task ParametersFile_Corrupt_IsSaidAndNothingChanges(string text, string said)
     {
         await using var copy = new RepositoryCopy();

@@ -137,10 +137,10 @@ public sealed class InputReaderTests
         Refused(Given.Read("", variables), said, $"environment variable {variables.Split('=')[0]}");
 
     [Theory]
-    [InlineData("\"VolumeSize\": \"300\"", "Key = VolumeSize: is also set on line 2;")]
-    [InlineData("\"ZoneCuont\": \"3\"", "Key = ZoneCuont: not a parameter of this build; did you mean ZoneCount?")]
+    [InlineData("\"VolumeSize\": \"300\"", "JSON key = VolumeSize: already set on line 2;")]
+    [InlineData("\"ZoneCuont\": \"3\"", "JSON key = ZoneCuont: not a parameter of this build; did you mean ZoneCount?")]
     [InlineData("\"zone-count\": \"3\"", "did you mean ZoneCount?")]
-    [InlineData("\"cluster\": { \"name\": \"x\" }", "Key = cluster: not a parameter of this build")]
+    [InlineData("\"cluster\": { \"name\": \"x\" }", "JSON key = cluster: not a parameter of this build")]
     [InlineData("\"DryRun\": \"perhaps\"", "DryRun = perhaps: expected true or false")]
     [InlineData("\"SlotsPerZone\": [1, 2]", "SlotsPerZone = 1 2: expected one value")]
     [InlineData("\"SlotsPerZone\": -1", "SlotsPerZone = -1: expected a whole number")]

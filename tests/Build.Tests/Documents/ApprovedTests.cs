@@ -61,11 +61,13 @@ public sealed class ApprovedTests
 
             `--slots-per-zone` is `SlotsPerZone` in a file, and `SLOTS_PER_ZONE` in the environment. If a parameter is set in several
             places, the first of these applies: command line, environment, `.nuke/parameters.<profile>.json`, `.nuke/parameters.json`.
-            See also [how input is read](input.md).
+            See also [how input is read](input.md), and [Concepts](concepts.md) for profile, login, roll, bastion and smoke test.
 
-            ## Set in `.nuke/parameters.json`
+            ## Preset in `.nuke/parameters.json`
 
-            | parameter | value for the local cluster | what it is |
+            These values also apply on AWS, unless your profile overrides them.
+
+            | parameter | preset value | what it is |
             | --- | --- | --- |
             {string.Join('\n', rows[true])}
 
@@ -91,8 +93,11 @@ public sealed class ApprovedTests
         Match("docs/targets.md", $"""
             # Targets
 
-            `./build.sh Drill --help` shows one target with [its parameters](parameters.md). `Deploy` runs `BuildImage`, `PushToEcr`,
-            `ProvisionInfra`, `RollService` and `SmokeTestCluster`. Each of these stages first runs the stages that it depends on.
+            A target is a command of the build, such as `./build.sh Status`. Add `--help` to see [its parameters](parameters.md).
+            [Concepts](concepts.md) explains slot, roll, login and embedded AWS.
+
+            `Deploy` runs five stages: `BuildImage`, `PushToEcr`, `ProvisionInfra`, `RollService` and `SmokeTestCluster`.
+            A stage also runs those that it depends on, so `RollService` can change the infrastructure too.
 
             | target | what it does |
             | --- | --- |

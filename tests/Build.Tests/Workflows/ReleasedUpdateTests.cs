@@ -112,7 +112,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     /// </summary>
     [Theory]
     [InlineData("inputs.refresh-instances == true", "true", "Resolve the marked lines in .github/workflows/deploy.yml.merge")]
-    [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "replace it with .github/workflows/deploy.yml.merge")]
+    [InlineData("@7851ba21cb4a908dca6f9dad0795e1fbb8400c41", "@v1.2.0", "updated workflow is in .github/workflows/deploy.yml.merge")]
     public void Workflow_ThatCannotTakeQuorumsChanges_StaysValidAndIsWarnedOfEachTime(string written, string own, string said)
     {
         var update = Unpacked("7851ba21");
@@ -138,7 +138,7 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Contains("    if: success()\n", production);
         Assert.DoesNotContain("PRODUCTION_BY_HAND", production);
         Assert.All(outcomes, outcome => Assert.Matches(
-            "PRODUCTION_BY_HAND has no effect on the job production .* if: vars", Assert.Single(outcome.Facts).Value));
+            "job 'production' in .* ignores PRODUCTION_BY_HAND.* if: vars", Assert.Single(outcome.Facts).Value));
     }
 
     [Fact]

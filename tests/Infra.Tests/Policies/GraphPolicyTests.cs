@@ -89,8 +89,8 @@ public sealed class GraphPolicyTests
         Set(json, "ecs-cluster", "tags", null);
         Assert.Equal(
             [
-                "DeletionProtected: ecs-cluster: is not protected against deletion",
-                "TagsComplete: ecs-cluster: lacks the tag Name and quorum:cluster",
+                "resource ecs-cluster is not protected against deletion (Quorum's rule DeletionProtected)",
+                "resource ecs-cluster lacks the tag Name and quorum:cluster (Quorum's rule TagsComplete)",
             ],
             GraphPolicies.Check(ResourceGraph.Parse(json.ToJsonString())).Select(finding => finding.ToString()));
     }

@@ -53,15 +53,16 @@ public sealed class RoomTests : IAsyncLifetime
     {
         await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
         Assert.Matches(
-            "hot: 0 % used; no forecast: 2 days of metrics are needed, but the last week has (none|only 1 hour)", await StatusAsync());
+            "hot tier disks: 0 % used; no forecast: 2 days of metrics are needed, but CloudWatch has (none|only 1 hour) from the last week",
+            await StatusAsync());
 
         await FeedAWeekAsync(percent: 61, aDay: 0.8);
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
         Assert.EndsWith(
             """
-            hot: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
+            hot tier disks: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
               → raise VolumeSize from 500 to 750 for the group hot: + 120 USD a month, no restart
-            hot: the disks are too full (over 57 %) to rebuild the shards if a zone fails
+            hot: the disks are too full to rebuild the shards if a zone fails (that needs usage below 57 %)
 
             """,
             WithoutEndOfSupport(await StatusAsync()));
@@ -73,15 +74,16 @@ public sealed class RoomTests : IAsyncLifetime
         await FeedAWeekAsync(percent: 75, aDay: 1);
         var night = await RunAsync(new SmokeCommand(_root, null, false));
         Assert.Contains(
-            "  warning: hot: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n      → raise VolumeSize from 500 to ",
+            "  warning: hot tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n"
+                + "      → raise VolumeSize from 500 to ",
             night.Text);
-        Assert.StartsWith("hot: 75 % used", night.Room!.ForTheIssue);
+        Assert.StartsWith("hot tier disks: 75 % used", night.Room!.ForTheIssue);
         _readings = 0;
         Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
         Assert.Equal(0, _readings);
 
         _planted.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
-        Assert.Contains("hot: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
+        Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
         _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
         Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
 

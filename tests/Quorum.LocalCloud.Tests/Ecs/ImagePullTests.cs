@@ -72,7 +72,8 @@ public sealed class ImagePullTests
         await using var ecs = await StartAsync();
         var goal = await GoalAsync(ecs, $"127.0.0.1:{ecs.Cloud.Host.Address.Port}/quorum/es@{EcsFixture.Digest2}");
         var refused = await Assert.ThrowsAsync<RefusedPortException>(() => PullAsync(ecs, goal));
-        Assert.Contains("stopped no slot: es-a1, es-b1, es-c1: CannotPullContainerError: ", refused.Message);
+        Assert.Contains(
+            "stopped no slot. The pull failed on the EC2 instances of es-a1, es-b1, es-c1: CannotPullContainerError: ", refused.Message);
     }
 
     private static async Task<EcsFixture> StartAsync()

@@ -81,13 +81,14 @@ public sealed class GrowthTests
     {
         var room = Tell(WithStep(new(day => 75 + day), daysAgo: 3, -6), new(1));
 
-        Assert.Equal("data: 75 % used, +1.0 % a day; reaches the low watermark in 10 days (unless data is deleted again)", room.Lines[0]);
+        Assert.Equal(
+            "data tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days (unless data is deleted again)", room.Lines[0]);
         Assert.False(room.IsUrgent);
     }
 
     [Fact]
     public void Forecast_WithUnderTwoDaysOfData_ReportsTooLittleData() => Assert.Equal(
-        ["data: 40 % used; no forecast: 2 days of metrics are needed, but the last week has only 47 hours"],
+        ["data tier disks: 40 % used; no forecast: 2 days of metrics are needed, but CloudWatch has only 47 hours from the last week"],
         Tell(new(day => 40 + 10 * day) { Days = 47 / 24.0 }, new(1)).Lines);
 
     [Fact]

@@ -69,13 +69,13 @@ public sealed class TierTests
     [Theory]
     [InlineData(
         500, 61,
-        "data: 61 % used, +0.8 % a day; reaches the low watermark in 30 days",
+        "data tier disks: 61 % used, +0.8 % a day; reaches the low watermark in 30 days",
         "  → raise VolumeSize from 500 to 750: 750 GiB, no restart",
-        "data: the disks are too full (over 57 %) to rebuild the shards if a zone fails")]
+        "data: the disks are too full to rebuild the shards if a zone fails (that needs usage below 57 %)")]
     [InlineData(
         750, 61 / 1.5,
-        "data: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
-        "data: in 30 days the disks are expected to be too full (over 57 %) to rebuild the shards if a zone fails")]
+        "data tier disks: 41 % used, +0.5 % a day; reaches the low watermark in 83 days",
+        "data: in 30 days the disks are expected to be too full to rebuild the shards if a zone fails (that needs usage below 57 %)")]
     public void Lines_OfAGrowingTier_FollowItsVolumes(int gib, double percent, params string[] expected) =>
         Assert.Equal(expected, Tell(Tiers(Three(), gib, percent).Single(), gibADay: 12).Lines);
 
@@ -92,11 +92,11 @@ public sealed class TierTests
 
     [Fact]
     public void Lines_OfATierInTwoZones_PromiseNoRebuilding() =>
-        Assert.Equal(["data: 70 % used, not growing"], Tell(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
+        Assert.Equal(["data tier disks: 70 % used, not growing"], Tell(Tiers(Three()[..2], 500, 70).Single(), gibADay: 0).Lines);
 
     [Fact]
     public void Advice_ForTheLargestVolumes_IsMoreSlots() => Assert.Equal(
-        "  → even the largest volume size is too small: raise SlotsPerZone",
+        "  → larger volumes alone would not give enough room, so add nodes: raise SlotsPerZone",
         Tell(Tiers(Three(), 65_536, 80).Single(), gibADay: 900).Lines[1]);
 
     [Fact]

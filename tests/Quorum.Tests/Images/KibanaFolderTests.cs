@@ -24,8 +24,8 @@ public sealed class KibanaFolderTests : IDisposable
 
         Assert.Collection(
             warnings,
-            line => Assert.Matches("line 1: .*in clear.* → .* kibana/keystore/xpack.actions.proxyUrl,", line),
-            line => Assert.Matches("line 2: .*in clear.* → .* kibana/keystore/xpack.fleet.registryProxyUrl,", line),
+            line => Assert.Matches("line 1: .*in clear.* → .* /quorum/CLUSTER/kibana/keystore/xpack.actions.proxyUrl,", line),
+            line => Assert.Matches("line 2: .*in clear.* → .* /quorum/CLUSTER/kibana/keystore/xpack.fleet.registryProxyUrl,", line),
             line => Assert.Contains("line 3: the comment with elasticsearch.password", line));
         Assert.DoesNotContain("MadeUp", string.Concat(warnings));
     }
@@ -62,7 +62,7 @@ public sealed class KibanaFolderTests : IDisposable
     [InlineData("a: &word hunter2\nb.password: *word", "b.password")]
     [InlineData("a: &ours { port: 80 }\nserver: { <<: *ours }", "server.port")]
     [InlineData("a: &a [*a]", "line 1")]
-    [InlineData("xpack.security: { encryptionKey: }", "would be replaced by the key that Quorum keeps")]
+    [InlineData("xpack.security: { encryptionKey: }", "cannot be set here, because Kibana gets this key from SSM")]
     public void Yaml_ThatOnlyKibanaReads_IsChecked(string text, string says) =>
         Assert.Contains(says, Reported(With(Yml, text).Read));
 
@@ -172,7 +172,7 @@ public sealed class KibanaFolderTests : IDisposable
     {
         _folder.Take("kibana-own-key");
 
-        Assert.Matches("→ store .* kibana/keystore/xpack.encryptedSavedObjects.encryptionKey.*Docs keystore", Refusal());
+        Assert.Matches("→ store .* /quorum/CLUSTER/kibana/keystore/xpack.encryptedSavedObjects.encryptionKey.*Docs keystore", Refusal());
         Assert.DoesNotContain("0123456789", Refusal());
     }
 

@@ -44,7 +44,8 @@ public sealed class CatchUpTests : HttpMessageHandler
         var refused = await CatchUp.MappingsAsync([new(Copy, Copy), Mapped("fine"), Mapped("wrong")]);
 
         Assert.Matches(
-            "its mappings have changed on the old cluster since the snapshot, and this cluster rejected the change: it is wrong",
+            "its mappings have changed on the old cluster since the snapshot, "
+                + "and this cluster cannot apply the change without a newer snapshot: it is wrong",
             Assert.Single(refused).What);
         Assert.Equal(["_mapping", "_mapping"], _steps);
     }

@@ -98,7 +98,7 @@ public sealed class WriterProofTests
 
     [Theory]
     [InlineData(nameof(FakeCluster.Fate.OnOneCopyOnly), "w2-3 is on es-a1 but not on es-b1")]
-    [InlineData(nameof(FakeCluster.Fate.Garbled), "w2-3 differs from the document that was sent, on at least one of es-a1, es-b1")]
+    [InlineData(nameof(FakeCluster.Fate.Garbled), "w2-3 differs from what was written, on at least one of es-a1, es-b1")]
     public async Task Proof_CopiesDisagree_NamesTheDocumentAndTheCopies(string fate, string says)
     {
         _cluster.Fates = id => id == "w2-3" ? Enum.Parse<FakeCluster.Fate>(fate) : FakeCluster.Fate.Kept;

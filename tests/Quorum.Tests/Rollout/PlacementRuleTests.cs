@@ -22,12 +22,12 @@ public sealed class PlacementRuleTests
     private static readonly AllocationFilter? OnlyA1 = AllocationFilter.Of(["index.routing.allocation.require._name=es-a1"]);
 
     [Theory]
-    [InlineData("require._name=es-a1", "allows the index on es-a1, which leaves room for only 1 of each shard's 2 copies")]
-    [InlineData("require._id=n0", "allows the index on es-a1,")]
-    [InlineData("require._name=nobody", "allows the index on no slot,")]
-    [InlineData("include._name=es-a*", "allows the index on es-a1, es-a2, which leaves room for only 1")]
-    [InlineData("require.zone=us-east-1a", "which leaves room for only 1")]
-    [InlineData("exclude._name=es-b*,es-c*", "which leaves room for only 1")]
+    [InlineData("require._name=es-a1", "restricts the index to es-a1, so only 1 of each shard's 2 copies")]
+    [InlineData("require._id=n0", "restricts the index to es-a1,")]
+    [InlineData("require._name=nobody", "restricts the index to no slot,")]
+    [InlineData("include._name=es-a*", "restricts the index to es-a1, es-a2, so only 1")]
+    [InlineData("require.zone=us-east-1a", "so only 1")]
+    [InlineData("exclude._name=es-b*,es-c*", "so only 1")]
     [InlineData("include._name=es-a1,es-c2", null)]
     [InlineData("exclude._name=es-c2", null)]
     public void Roll_IndexWithAFilter_HaltsBeforeAnyStopOnlyWithoutPlaces(string filter, string? why)
@@ -42,7 +42,7 @@ public sealed class PlacementRuleTests
     [Fact]
     public void Roll_TierWithOneNode_Halts() => AssertHalts(
         Decide([Make.Shard("logs", 0, 1, 5) with { Tiers = [SlotRoles.Cold, SlotRoles.Warm, SlotRoles.Hot] }]),
-        "allows the index on es-a2,",
+        "restricts the index to es-a2,",
         "index.routing.allocation.include._tier_preference");
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class ReshapePlanTests
         ["the data does not fit"] = (
             new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 41),
             "tier data_content holds 258 GiB, but only 255 GiB would fit "
-                + "(capacity below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
+                + "after the change (capacity below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
         ["the room is in other zones"] = (
             new Reshaped("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), "holds 300 GiB, but only 285 GiB would fit"),
         ["the room is in another tier"] = (
@@ -44,7 +44,7 @@ public sealed class ReshapePlanTests
         ["an empty warm tier goes"] = (new Reshaped("*1:mh *2:w>").Shard("a1 b1"), null),
         ["data nodes take a tier over"] = (new Reshaped("*1:>md *2:mw>").Shard("a2 b2", 3, SlotRoles.Warm), null),
         ["no place on the way"] = (
-            new Reshaped("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm), "while a1 is drained to change its roles"),
+            new Reshaped("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm), "a1 must be drained to change its roles"),
         ["two groups swap their tiers"] = (new Reshaped("*0:m *1:h>w *2:w>h").Shard("a1 b1").Shard("a2 b2", 1, SlotRoles.Warm), null),
         ["two masters are left"] = (new("a1:md b1:md c1:md>d"), "without c1, only 2 masters would be left"),
         ["two masters are accepted"] = (new("a1:md b1:md c1:md>d") { Policy = new() { SkipRules = ["ha-cluster"] } }, null),

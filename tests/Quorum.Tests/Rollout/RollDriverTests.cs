@@ -74,8 +74,8 @@ public sealed class RollDriverTests
         ["marks that do not appear"] = (One, Impatient, At("read Elasticsearch", Unmarked),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
                 + "mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
-                + "this step had no effect after 3 s of retries: "
-                + "keep the shard copies on es-b1 from being rebuilt elsewhere (using the node shutdown API); unlock => Halted no-effect"),
+                + "Quorum's step 'keep the shard copies on es-b1 from being rebuilt elsewhere during the restart "
+                + "(using the node shutdown API)' had no effect after 3 s of retries; unlock => Halted no-effect"),
         ["the machine stood still"] = (One, Calm, Once("decide Stop", c => c.Now += TimeSpan.FromSeconds(31)),
             "lock; ready; note es-b1; flush; mark n1; beat; trouble: "
                 + "the cluster was last checked 31 s ago, so the roll checks it again before making a change; "
@@ -156,7 +156,8 @@ public sealed class RollDriverTests
             After("end", At("read ECS", WithoutInstance)),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; wait 0.5 s 5 times; start "
                 + "es-b1; unmark n1; note Halted es-b1 es-b1 is still waiting for a new instance to replace es-b1-0: no instance is "
-                + "starting or running (expected within 2 s, from version 2 of launch template lt); unlock => Halted instance-late"),
+                + "starting or running (Auto Scaling is given 2 s to launch one from version 2 of launch template lt); "
+                + "unlock => Halted instance-late"),
         ["too old to come back"] = (One, Calm, At("read the record", A1TurnedBack) + At("read ECS", OldAmongNew),
             "lock; wait 10 s; wait 5 s; beat; stop es-b1; start es-b1; note Halted es-b1 would join with Elasticsearch 8.17.2, but "
                 + "every node of the cluster runs a newer version and refuses older nodes: the rollback cannot finish; "
@@ -189,8 +190,8 @@ public sealed class RollDriverTests
                 + "=> Halted call-refused"),
         ["a slot of the set has not joined yet"] = (Two, Impatient, At("read the record", OneOfZoneBJoins),
             "lock; ready; flush; mark n2; wait 0.5 s 6 times; wait 0.6 s; unmark n2; note Halted es-b1, es-b2 of unknown nodes "
-                + "this step had no effect after 3 s of retries: "
-                + "keep the shard copies on es-b1, es-b2 from being rebuilt elsewhere (using the node shutdown API); "
+                + "Quorum's step 'keep the shard copies on es-b1, es-b2 from being rebuilt elsewhere during the restart "
+                + "(using the node shutdown API)' had no effect after 3 s of retries; "
                 + "unlock => Halted no-effect"),
         ["instance not ended once"] = (Refresh, Calm, Once("end", Throttled),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; beat; note es-b1; end es-b1-0; trouble: throttled; wait "
@@ -245,15 +246,15 @@ public sealed class RollDriverTests
             At("read Elasticsearch", Unmarked),
             "lock; ready; note es-b1; flush; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; "
                 + "mark n1; wait 0.5 s; flush; mark n1; wait 0.5 s; mark n1; wait 0.6 s; mark n1; note Halted es-b1 "
-                + "this step had no effect after 3 s of retries: "
-                + "keep the shard copies on es-b1 from being rebuilt elsewhere (using the node shutdown API); unlock => Halted no-effect"),
+                + "Quorum's step 'keep the shard copies on es-b1 from being rebuilt elsewhere during the restart "
+                + "(using the node shutdown API)' had no effect after 3 s of retries; unlock => Halted no-effect"),
         ["marks that do not appear after a wait"] = (One, Impatient,
             Once("lock", Snapshot(1)) + At("wait 0.86 s", Snapshot(0)) + At("read Elasticsearch", Unmarked),
             "lock; wait 0.5 s 6 times; wait 0.6 s; wait 0.72 s; wait 0.86 s; ready; note es-b1; flush; mark n1; wait 0.5 s; mark "
                 + "n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.5 s; mark n1; wait 0.6 "
                 + "s; mark n1; note Halted es-b1 "
-                + "this step had no effect after 3 s of retries: "
-                + "keep the shard copies on es-b1 from being rebuilt elsewhere (using the node shutdown API); unlock => Halted no-effect"),
+                + "Quorum's step 'keep the shard copies on es-b1 from being rebuilt elsewhere during the restart "
+                + "(using the node shutdown API)' had no effect after 3 s of retries; unlock => Halted no-effect"),
         ["somebody else deploys"] = (One, Calm,
             At("start", c => c.Seen = c.Seen with { Ecs = c.Seen.Ecs.With(0, s => s with { TaskDefinition = "x:9" }) }),
             "lock; ready; note es-b1; flush; mark n1; beat; stop es-b1; start es-b1; unmark n1; note Superseded somebody else set "
@@ -391,7 +392,10 @@ public sealed class RollDriverTests
             if (call == "stop es-b1") cancel.Cancel();
         };
         var cancelled = Assert.Throws<RollCancelledException>(() => cluster.Roll(Calm, cancellation: cancel.Token));
-        Assert.Equal("cancelled between two steps: es-b1 is down; es-b1 is marked for restart in Elasticsearch", cancelled.Message);
+        Assert.Equal(
+            "cancelled between two steps: es-b1 is down; "
+                + "es-b1 is still registered with Elasticsearch's node shutdown API (the next run clears that)",
+            cancelled.Message);
         Assert.Equal(["stop es-b1", "unlock"], cluster.Told.TakeLast(2));
         cancelled = Assert.Throws<RollCancelledException>(() => new ObedientCluster(One).Roll(Calm, cancellation: cancel.Token));
         Assert.Equal("cancelled before anything was done", cancelled.Message);

@@ -47,6 +47,9 @@ public sealed class RecordStoreTests
 
         var refusal = await Assert.ThrowsAsync<RefusedPortException>(() => store.WriteAsync(RecordName.Curl, new('é', 2049), default));
 
-        Assert.Equal("SSM parameter /q/roll/curl would take 4098 bytes, but the limit is 4096", refusal.Message);
+        Assert.Equal(
+            "SSM parameter /q/roll/curl would take 4098 bytes, but the limit is 4096. "
+                + "Quorum stores its own state in this parameter, and no permission or quota raises the limit",
+            refusal.Message);
     }
 }

@@ -20,7 +20,8 @@ public sealed class TriedRequestsTests
 
         Assert.Equal((1, 2, 1), (writer.Tried.Answered, writer.Tried.Failed, writer.Tried.Conflicts));
         Assert.Matches(
-            "2 of 3 requests .* failed .*; 1 of the failed requests got 409 because the document was already stored$", $"{writer.Tried}");
+            "2 of 3 requests .* failed .*; 1 of the failed requests got 409 because Elasticsearch retried a write that was already stored$",
+            $"{writer.Tried}");
 
         ElasticsearchException Failure(HttpStatusCode status) => new("PUT /proof/_create/1", node, status, "failure", "it failed");
     }

@@ -64,7 +64,7 @@ public sealed class RestorePlanTests
     [InlineData(".alerts", ".alerts", "8.17.2", "data", 9, "these names already exist: .alerts")]
     [InlineData(null, "books", "8.17.2", "data", 9, "these names already exist: books")]
     [InlineData(null, "films", "8.17.2", "data", 9, "needs an empty cluster, but this cluster has films")]
-    [InlineData(".security-7", "", "8.17.2", "data", 9, "no index or data stream .security-7; it has: logs, books")]
+    [InlineData(".security-7", "", "8.17.2", "data", 9, "no regular index or data stream .security-7; it has: logs, books")]
     [InlineData("books", "", "8.15.0", "data", 9, "this cluster has nodes of version 8.15.0")]
     [InlineData("books", "", "10.0.0", "data", 9, "this cluster has nodes of version 10.0.0")]
     [InlineData("logs", "", "8.17.2", "data_content", 9, "no node has the role data_hot")]

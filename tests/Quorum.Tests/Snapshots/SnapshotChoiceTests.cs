@@ -82,7 +82,7 @@ public sealed class SnapshotChoiceTests
 
         var refused = Assert.Throws<StageException>(() => SnapshotChoice.For(all, RestoreRequest.Read(), Version));
 
-        Assert.Contains("Other snapshots hold orders", refused.Message);
+        Assert.Contains("Snapshots of parts of the cluster hold orders", refused.Message);
         Assert.Contains("--restore-indices", refused.WayOut);
     }
 
@@ -91,7 +91,7 @@ public sealed class SnapshotChoiceTests
     {
         var part = Take(Kind.TeamsPart, 2, ["orders"]).Content;
         var choice = SnapshotChoice.For([part], RestoreRequest.Read(part.Snapshot), Version);
-        Assert.Contains("may hold only a part of the cluster", Assert.Single(choice.Lines));
+        Assert.Contains("may lack some of the cluster's indices", Assert.Single(choice.Lines));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class SnapshotChoiceTests
     }
 
     [Theory]
-    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "have more recent data for orders")]
+    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "more recent data for orders is in later")]
     [InlineData("TeamsWhole 1 orders", "check that this plan lists every index you need")]
     [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
     public void FullRestore_FromASnapshotThatMayLackSomething_ReportsIt(string history, string? note)

@@ -72,7 +72,7 @@ public sealed class AccountFitTests
                 actions.Remove(action);
                 _policy = printed.ToJsonString();
                 Assert.Contains(
-                    $"the key policy lacks {action} from the required statement {statement["Sid"]}", await RefusalAsync($"kmsKey={Key}"));
+                    $"the key policy lacks {action} (Sid {statement["Sid"]} in the policy", await RefusalAsync($"kmsKey={Key}"));
                 actions.Add(action);
             }
         }

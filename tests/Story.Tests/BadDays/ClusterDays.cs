@@ -7,7 +7,7 @@ namespace Quorum.Stories.BadDays;
 /// <summary>Scenarios in which slots, volumes or disks fail.</summary>
 internal static class ClusterDays
 {
-    private const string Password = "refuses the pipeline's password";
+    private const string Password = "refuses Quorum's own password";
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName} --delete-data es-a1-data+es-b1-data+es-c1-data";
 
     public static readonly BadDay[] All =

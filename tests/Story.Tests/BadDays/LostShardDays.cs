@@ -136,7 +136,7 @@ internal static class LostShardDays
         {
             OnRealNodes = true,
             Prints =
-                ["if it is only detached", "First check whether the lost data is on a detached volume", $"--confirm {Lab.ClusterName}"],
+                ["if it is only detached", "repair, check whether the lost data is on a detached volume", $"--confirm {Lab.ClusterName}"],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
@@ -151,7 +151,7 @@ internal static class LostShardDays
         })
         {
             OnRealNodes = true,
-            Prints = [@"has an outdated copy of notes\[0\]", "or, if that copy left the cluster before"],
+            Prints = [@"has an outdated copy of notes\[0\]", "or, if you know that the copy stopped receiving writes before"],
             NeverPrints = ["routing_table"],
             Documents = [(Notes, 60)],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireCopyAsync(Notes),

@@ -42,7 +42,7 @@ internal static class RestoreDays
             Runbook = "red",
             OnRealNodes = true,
             Prints = ["No slot was touched, because the security index is lost", "--restore-features security"],
-            NeverPrints = ["refuses the pipeline's password", "still starting", "--restore-indices"],
+            NeverPrints = ["refuses Quorum's own password", "still starting", "--restore-indices"],
         },
     ];
 

@@ -37,7 +37,7 @@ internal static class RollDays
             [
                 "cancel the drain of es-a2, es-b2, es-c2",
                 "es-a2, es-b2, es-c2 will stay",
-                "cleared the node exclusions left by an interrupted change of slots",
+                "cleared the allocation or voting exclusions left by an interrupted deployment",
             ],
             NeverPrints = ["will leave", "nothing to roll"],
         },

@@ -24,9 +24,9 @@ internal static class SnapshotDays
                 "aliases are not restored for shop-v1, because alias shop now points to shop-v2",
                 "products was restored without the alias offers, because alias offers now points to catalogue",
                 "restored drafts without aliases, because Elasticsearch refused them",
-                "restored logs-000001 without the lifecycle policy rolling, "
-                    + "which cannot roll over an index that is no longer the write index",
-                "restored films without the lifecycle policy brief, which would delete the index at once",
+                "detached ILM policy \"rolling\" from logs-000001, "
+                    + "because the policy cannot roll over a former write index",
+                "detached ILM policy \"brief\" from films, because the policy would delete the restored data at once",
             ],
             Documents = [("shop", 2), ("logs", 1), ("offers", 1), ("cinema", 1), ("shop-v1", 1), ("drafts", 1)],
             Afterwards = RequireTodaysAliasesAsync,
@@ -46,7 +46,7 @@ internal static class SnapshotDays
             Prints =
             [
                 @"(?s)Snapshot +Changed .*?quorum/(quorum-manual-[\d-]+).*books was restored from snapshot \1",
-                "have more recent data for orders",
+                "more recent data for orders is in later",
             ],
             Documents = [(Lab.Books, Lab.BookCount), ("notes", Few), ("orders", Few)],
         },

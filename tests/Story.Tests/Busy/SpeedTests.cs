@@ -34,7 +34,8 @@ public sealed class SpeedTests
     [InlineData(
         "m6i.large", null,
         "about 4 min at 40 MiB/s; a faster volume would not help, because instance type m6i.large is limited to 70 MiB/s")]
-    [InlineData("m6i.4xlarge", "10mb", "about 17 min at 10 MiB/s; the expected rate for these volumes is 50 MiB/s")]
+    [InlineData("m6i.4xlarge", "10mb",
+        "about 17 min at 10 MiB/s; that is the nodes' configured limit, but these volumes normally get 50 MiB/s")]
     public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string said)
     {
         const string groups = """{"data":{},"old":{"Roles":"data","Count":1}}""";

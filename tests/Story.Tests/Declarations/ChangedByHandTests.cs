@@ -14,9 +14,11 @@ public sealed class ChangedByHandTests : LabScenario
     private DeclaredCluster Cluster => field ??= new(Lab);
 
     [Theory]
-    [InlineData(Till + "/_password", """{"password":"by hand"}""", "the password of its Elasticsearch user till-a is not the one in SSM")]
-    [InlineData(Till, """{"roles":["superuser"]}""", "its Elasticsearch user till-a was overwritten by hand")]
-    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""", "user till-a was overwritten")]
+    [InlineData(Till + "/_password", """{"password":"by hand"}""",
+        "its password in Elasticsearch (user name till-a) no longer matches the original in SSM")]
+    [InlineData(Till, """{"roles":["superuser"]}""", "it was overwritten by hand in Elasticsearch, where its name is till-a")]
+    [InlineData(Till, """{"roles":["quorum_application_till"],"password":"chosen by hand"}""",
+        "it was overwritten by hand in Elasticsearch, where its name is till-a")]
     [InlineData(Till, null, "it was deleted by hand")]
     public async Task User_ChangedByHand_IsNamedAndRepaired(string path, string? body, string why)
     {
@@ -42,10 +44,10 @@ public sealed class ChangedByHandTests : LabScenario
         await Cluster.SendAsync(Till,
             $$"""{"roles":{{user["roles"]}},"metadata":{{user["metadata"]}},"enabled":false}""");
 
-        Assert.Matches(
-            $"leave user till: its Elasticsearch user till-a was disabled by hand.* Curl {Till}/_enable", await Cluster.PlanAsync());
-        Assert.StartsWith("user till: its Elasticsearch user till-a was disabled by hand", (await Cluster.DriftAsync()).ForTheIssue);
-        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf("till-a was disabled"));
+        const string why = "Deploy does not enable this user, because it was disabled by hand in Elasticsearch, where its name is till-a";
+        Assert.Matches($"leave user till: {why}.* Curl {Till}/_enable", await Cluster.PlanAsync());
+        Assert.StartsWith($"user till: {why}", (await Cluster.DriftAsync()).ForTheIssue);
+        Assert.Contains((await Cluster.ApplyAsync()).Facts, IsWarningOf(why));
         Assert.False(await Cluster.CanLogInAsync("till"));
 
         await Cluster.SendAsync($"{Till}/_enable", "");
@@ -67,7 +69,7 @@ public sealed class ChangedByHandTests : LabScenario
     [Fact]
     public async Task Setting_HiddenByATransientOne_IsNamedByPlanDeployAndSmoke()
     {
-        const string hidden = "the transient value 5 was set by hand, and overrides the declared value";
+        const string hidden = "the transient value 5 was set by hand, and overrides the value in cluster/";
         await DeployAsync("transient-hides");
         await Cluster.SendAsync("/_cluster/settings", """{"transient":{"search.max_buckets":5}}""");
 

@@ -129,8 +129,8 @@ public sealed class NodeAsJudgeTests : LabScenario
 
         await File.WriteAllTextAsync(plugins, before);
         Assert.Contains(
-            "warning: the running nodes reject a definition, but may accept it with this deployment's new image or settings: "
-                + "cluster/index-templates/odd.yml",
+            "warning: the running nodes reject a file, but may accept it with this deployment's new image or settings. "
+                + "If they still reject it after the roll, Deploy fails: cluster/index-templates/odd.yml",
             plan);
     }
 

@@ -149,7 +149,7 @@ public sealed class DeployTests : LabScenario
 
         using (var context = new StageContext(Lab.Settings with { AccountId = "111111111111" }, Lab.Clock))
         {
-            const string wrong = "Nothing was changed yet: account: "
+            const string wrong = "A check stopped the run. Nothing was changed yet: account: "
                 + "the credentials belong to account 000000000000, but DeployAccount is 111111111111";
             var built = await new BuildImageCommand().RunOnAsync(context);
             foreach (var stage in (Func<Task>[])

@@ -16,7 +16,7 @@ public sealed class FirstMonthTests : LabScenario
     [InlineData(Images + "config/" + OfStaging, "http.compression: true", "Elasticsearch does not read this file")]
     [InlineData(Images + OfStaging, "http.compression: true", "no profile uses this file")]
     [InlineData(Images + "plugins.txt", "analysis-ico", "would not build → did you mean analysis-icu?")]
-    [InlineData(".nuke/parameters.local.json", "{}", "is read only with --profile local")]
+    [InlineData(".nuke/parameters.local.json", "{}", "is ignored unless you pass --profile local")]
     public async Task File_ThatARepositoryMayHold_PassesWithAWarning(string file, string text, string said)
     {
         Lab.Copy.Write(file, text);

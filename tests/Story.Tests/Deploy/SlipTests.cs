@@ -107,7 +107,7 @@ public sealed class SlipTests : LabScenario
             "es-a2,es-a2.by-quorum,es-b2,es-b2.by-quorum,es-c2,es-c2.by-quorum",
             (await client.SettingsAsync(default)).Given(ElasticsearchClient.ExcludedNames));
         var (outcomes, _) = await Lab.DeployAsync();
-        Assert.Equal("cleared the node exclusions left by an interrupted change of slots", outcomes["RollService"].Summary);
+        Assert.Equal("cleared the allocation or voting exclusions left by an interrupted deployment", outcomes["RollService"].Summary);
     }
 
     private async Task DryRunsAndRolesAsync()

@@ -206,7 +206,7 @@ public sealed class OnCallTests : LabScenario
 
         var refused = await Lab.RunAsync("Deploy");
         Assert.Matches(
-            "(?s)60 → 30 days.*the cluster cannot be read now, so the definitions in cluster/.*--allow stack-removals", refused.Output);
+            "(?s)60 → 30 days.*possibly also remove users.*cannot be queried to check this.*--allow stack-removals", refused.Output);
 
         var confirmed = await Lab.RunAsync($"Deploy {Confirm}");
         Assert.Matches("(?s)cluster/ was not applied.*365d → 7d", confirmed.Output);

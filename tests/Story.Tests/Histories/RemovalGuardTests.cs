@@ -75,7 +75,8 @@ public sealed class RemovalGuardTests : LabScenario
             (context, cluster) => new Removals(context).OfDefinitionsAsync(cluster, new(canceled: true))));
 
         await Lab.StopAsync("es-a1", "es-b1", "es-c1");
-        Assert.Equal(["possibly remove definitions (the cluster cannot be read now)"], await DefinitionsLostAsync());
+        Assert.Equal(
+            ["possibly remove users, templates or policies (Elasticsearch cannot be queried to check this)"], await DefinitionsLostAsync());
     }
 
     [Fact]

@@ -254,8 +254,8 @@ public sealed class RollbackTests : LabScenario
         await DeployAsync(Break);
         await Lab.MustAsync("Rollback");
 
-        Assert.Contains("ran with certificates that have been rotated since (/tls/1/es-", refused.Output);
-        Assert.Contains("deploy the configuration that you want back", refused.Output);
+        Assert.Contains("ran with certificates that have been rotated since (SSM parameter …/tls/1/es-", refused.Output);
+        Assert.Contains("revert the unwanted change in the repository", refused.Output);
         Assert.Equal(good, await DigestAsync());
     }
 

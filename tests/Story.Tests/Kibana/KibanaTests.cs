@@ -187,7 +187,7 @@ public sealed class KibanaTests : LabScenario
 
     private async Task UpgradeAsync()
     {
-        Assert.Equal("after the snapshot and the roll, stop 8.16.4, then start 8.17.2", (await Lab.PlanAsync()).Kibana);
+        Assert.Equal("after upgrading Elasticsearch, stop Kibana 8.16.4, then start Kibana 8.17.2", (await Lab.PlanAsync()).Kibana);
 
         var (outcomes, _) = await Lab.DeployAsync();
 

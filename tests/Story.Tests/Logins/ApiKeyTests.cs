@@ -187,7 +187,7 @@ public sealed class ApiKeyTests : LabScenario
         Assert.Equal(200, await logins.StatusAsync(lasting));
         foreach (var credential in ended) Assert.Equal(401, await logins.StatusAsync(credential));
         Assert.Null(await logins.KeyAsync("gone"));
-        Assert.Contains("has invalidated them again: leaked of elastic", LabLogins.Warnings(outcome));
+        Assert.Matches(@"has invalidated them again: leaked \(id \S+, owned by Elasticsearch user elastic\)", LabLogins.Warnings(outcome));
     }
 
     [Fact]

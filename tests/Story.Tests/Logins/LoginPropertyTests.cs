@@ -174,7 +174,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
 
         foreach (var lost in _credentials.Where(each => each.Works && each.Kind != Kind.Password && each.Step > snapshot.Step))
         {
-            Assert.Contains(lost.Kind == Kind.OwnKey ? $"own-{lost.Step} of" : $"key of {lost.Login.Name}", LabLogins.Warnings(outcome));
+            Assert.Contains(lost.Kind == Kind.OwnKey ? $"own-{lost.Step} (id" : $"key of {lost.Login.Name}", LabLogins.Warnings(outcome));
             lost.HasEnded = true;
         }
         return true;

@@ -85,7 +85,7 @@ internal sealed class MoveCases(Lab lab, string index)
 
         var restored = await lab.MustAsync($"RestoreData --restore-indices {index}");
         var status = await lab.MustAsync("Status");
-        Require(restored.Output.Contains("during an unfinished MoveIn", StringComparison.Ordinal), $"no warning: {restored.Output}");
+        Require(restored.Output.Contains("MoveIn was still migrating", StringComparison.Ordinal), $"no warning: {restored.Output}");
         Require(status.Output.Contains($"move under way: {index}", StringComparison.Ordinal), $"Status is silent: {status.Output}");
 
         var keep = PrintedAdvice.AllCommands(restored.Output).First(words => words[0] == "MoveIn");

@@ -22,7 +22,7 @@ internal static class FailureTests
     [
         ("prepare", "keep the shard copies on"),
         ("stop", "stop "),
-        ("recover", "let shards move again"), // Listed early, because its text "restart records" also matches "start ".
+        ("recover", "let shards move again"), // Listed early, because its text "restart of" also matches "start ".
         ("start", "start "),
         ("join", "waiting for es-"),
         ("close", "rejoined and recovered"),

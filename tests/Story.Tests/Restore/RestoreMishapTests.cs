@@ -95,7 +95,7 @@ public sealed class RestoreMishapTests : LabScenario
 
         var resumed = await Lab.RestoreAsync(command);
 
-        Assert.EndsWith("2 indices not compared, because the original is not available", resumed.Summary);
+        Assert.EndsWith("2 indices counted only, because there is no saved checksum or live original to compare with", resumed.Summary);
         Assert.Equal(["books", "films", "maps"], (await (await Lab.ClientAsync()).AliasesAsync(default))["shelf"].Order());
     }
 
@@ -143,7 +143,8 @@ public sealed class RestoreMishapTests : LabScenario
         var run = await Lab.MustAsync("RestoreData");
 
         Assert.Contains("tidy", await Lab.SendAsync("GET", "/_ingest/pipeline/tidy"));
-        Assert.Contains("The cluster's state from before the restore is kept in snapshot quorum-before-restore", run.Output);
+        Assert.Contains(
+            "The global state and feature states from before the restore are kept in snapshot quorum-before-restore", run.Output);
     }
 
     [Fact]

@@ -51,7 +51,9 @@ public sealed class RestoreTests : LabScenario
         await client.DeleteIndexAsync("books", default);
         await SnapshotAsync();
         await InterruptedAsync(command, "verification");
-        Assert.EndsWith("1 index not compared, because the original is not available", (await Lab.RestoreAsync(command)).Summary);
+        Assert.EndsWith(
+            "1 index counted only, because there is no saved checksum or live original to compare with",
+            (await Lab.RestoreAsync(command)).Summary);
         Assert.Equal((books, 4), (await Lab.DigestAsync("books"), await Lab.StartedCopiesAsync("books")));
     }
 

@@ -81,7 +81,7 @@ public sealed class LifecycleStepTests : LabScenario
         var resumed = await Lab.MustAsync(command);
 
         Assert.Contains($"{LifecycleAction.Pin}={node}", halted.Output);
-        Assert.Contains("set it again before you retry the shrink", halted.Output);
+        Assert.Contains("you need it to retry a failed shrink", halted.Output);
         Assert.Contains("never red", resumed.Output);
     }
 

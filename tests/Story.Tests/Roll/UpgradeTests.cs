@@ -67,7 +67,7 @@ public sealed class UpgradeTests : LabScenario
             var ended = await Assert.ThrowsAsync<RollEndedException>(() => Lab.DeployAsync(Lab.By(deploy)));
             Assert.Equal("halted", ended.Report.Outcome);
             Assert.Contains("8.17.2", ended.Message);
-            string[] ways = ["(1) fix forward", "(2) roll back, if", "(3) wipe and rebuild", "(4) restore the snapshot"];
+            string[] ways = ["(1) either fix forward", "(2) or try to roll back", "(3) or wipe and rebuild", "(4) or restore the snapshot"];
             Assert.All(ways, way => Assert.Contains(way, ended.Report.WayOut));
             Assert.Equal(deploy, ended.Commands()[0]);
             printed = ended.Commands();

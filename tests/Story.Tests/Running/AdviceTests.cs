@@ -159,7 +159,7 @@ public sealed class AdviceTests : LabScenario
         Assert.Equal([["RotateSecrets"]], (await RefusedAsync("is missing", Lab.StatusAsync)).Commands());
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "not-the-password", Type = "SecureString", Overwrite = true });
         var refused = await Lab.RunAsync(["Curl", "--curl-path", "/"]);
-        Assert.Contains("refuses the pipeline's password", refused.Output, StringComparison.Ordinal);
+        Assert.Contains("refuses Quorum's own password", refused.Output, StringComparison.Ordinal);
 
         await Lab.FollowAsync(refused);
 
@@ -177,7 +177,7 @@ public sealed class AdviceTests : LabScenario
         using var aws = new AwsClients(Lab.Settings);
         await aws.Ssm.PutParameterAsync(new() { Name = name, Value = "{}", Overwrite = true }, Lab.Cancellation);
 
-        Assert.Contains($"{name} cannot be read", (await Lab.RunAsync("RenewCertificates")).Output);
+        Assert.Contains($"{name} has a damaged value", (await Lab.RunAsync("RenewCertificates")).Output);
     }
 
     [Fact]

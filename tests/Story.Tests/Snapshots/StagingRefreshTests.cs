@@ -78,7 +78,7 @@ public sealed class StagingRefreshTests : LabScenario
 
         var refused = await Lab.RunAsync("RestoreData --restore-from quorum-prod --dry-run");
 
-        Assert.Contains($"changed: {mounted} cannot be restored, because the data of a searchable snapshot", refused.Output);
+        Assert.Contains($"changed: {mounted} cannot be restored. Each index named here is a mounted searchable snapshot", refused.Output);
         await Lab.MustAsync("RestoreData --restore-from quorum-prod --restore-indices books+restored-books");
     }
 

@@ -51,7 +51,7 @@ public sealed class SpotTests : CompanyScenario
 
         var after = (await Lab.MustAsync("Plan")).Output;
 
-        Assert.DoesNotContain("Policy broken", after);
+        Assert.DoesNotContain("Infrastructure warning", after);
         Assert.NotEmpty(Prices(before));
         Assert.Equal(Prices(before), Prices(after));
 

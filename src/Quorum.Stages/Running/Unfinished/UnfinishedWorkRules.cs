@@ -36,7 +36,7 @@ internal static class UnfinishedWorkRules
         new(["Deploy", "RollService"], "deploys what your checkout specifies", FixedProblems.StoppedOrNewSlots,
             FinishedBy("RollService"), DroppedBy("Rollback"), AllowsRolls),
 
-        new(["PushToEcr", "ProvisionInfra"], "deploys what your checkout specifies", FixedProblems.Nothing,
+        new(["PushToEcr", "ProvisionInfra"], "repeats that stage from your checkout", FixedProblems.Nothing,
             FinishedBy("RollService"), AllowsRolls),
 
         new(["Rollback"], "resumes rolling back to the last good revision", FixedProblems.AnySlots,
@@ -64,12 +64,12 @@ internal static class UnfinishedWorkRules
         new(["RestoreDrill"], "deletes the restored copy, starts over", FixedProblems.Nothing, FinishedBy("RestoreDrill"), AllowsDrills),
 
         new(["RestoreData"], "restores what is left", FixedProblems.LostData,
-            DroppedBy("RestoreData").If("it restores all the same indices under the same names", Overlaps.CoversTheRestore),
+            DroppedBy("RestoreData").If("it starts a new restore of all those indices, to the same names", Overlaps.CoversTheRestore),
             AllowsRolls),
 
         new(["MoveIn"], "finishes the round", FixedProblems.Nothing,
             FinishedBy("MoveIn").If("it is a later round of the same move", Overlaps.IsALaterRound),
-            Refuses("MoveIn").If("the move's last round has already begun to allow writes", Overlaps.HasBegunToAllowWrites),
+            Refuses("MoveIn").If("the final round has begun to make the copied indices writable", Overlaps.HasBegunToAllowWrites),
             DroppedBy("MoveIn").If(
                 "you add `--move-give-up`, or omit the unfinished run's `--move-last` or `--move-give-up`", Overlaps.IsTheSameMove),
             AllowsRolls),
@@ -82,7 +82,8 @@ internal static class UnfinishedWorkRules
         // If a Destroy was interrupted while deleting all data, it must be finished before the cluster is deployed again. Until then, an
         // SSM parameter still records that the cluster has formed, so nodes on new, empty volumes would never form a new cluster.
         new(["Destroy"], "resumes", FixedProblems.Everything,
-            Refuses("ProvisionInfra", "Destroy").If("all data is being deleted", Overlaps.IsDeletingData),
+            Refuses("ProvisionInfra", "Destroy")
+                .If("the unfinished run was deleting all data (otherwise both may run)", Overlaps.IsDeletingData),
             FinishedBy("Destroy"), DroppedBy("RollService"), Allows(NonRestarting)),
     ];
 
@@ -106,7 +107,8 @@ internal static class UnfinishedWorkRules
     /// </summary>
     private static WorkKind Login(string command) => new([command], "finishes the same change", FixedProblems.Nothing,
         Refuses(command).If("its action is `rotate` or `retire`, for the same login", Overlaps.RotatesTheLogin),
-        DroppedBy(command).If("it removes the same login, or changes it while no rotation is unfinished", Overlaps.ReplacesTheLogin),
+        DroppedBy(command).If(
+            "it removes or changes the same login (only removal abandons a `rotate` or `retire`)", Overlaps.ReplacesTheLogin),
         AllowsDrills);
 
     private static WorkHandlingRule FinishedBy(string command) => new(WorkHandling.Resumes, [command]);

@@ -58,7 +58,8 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     /// <summary>Whether the plan changes the stack's outputs, which the later stages read.</summary>
     internal bool ChangesOutputs => Before is null || !JsonElement.DeepEquals(Before.Outputs, Graph.Outputs);
 
-    internal IEnumerable<string> BrokenPolicies => Findings.Select(finding => $"Policy broken: {finding}");
+    internal IEnumerable<string> BrokenPolicies =>
+        Findings.Select(finding => $"Infrastructure warning: {finding}. Check your InfraOptions and any code that you added in infra/.");
 
     private ResourceGraph? Before { get; init; }
 

@@ -53,7 +53,7 @@ public sealed class SessionTunnelTests : IDisposable
         var denied = new AmazonSimpleSystemsManagementException("not authorized") { ErrorCode = "AccessDeniedException" };
         Assert.Equal(
             [
-                "No tunnel could be opened, so requests use SSM RunCommand, which is slower: "
+                "Requests to the cluster use SSM RunCommand, which is slower than a tunnel. No tunnel could be opened: "
                     + "session-manager-plugin (1.2.764.0 or newer) is not installed",
             ],
             await ChooseAsync(null));

@@ -62,7 +62,7 @@ public sealed class RestoredLogsTests : LabScenario
         var asked = await Lab.RunAsync("RestoreData --restore-indices gauges");
 
         Assert.Matches(
-            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the repair: .* --confirm", asked.Output);
+            $"(?s){WriterProperty.Stop} {index}.*Nothing was changed.*are stopped, confirm the restore: .* --confirm", asked.Output);
     }
 
     [Fact]
