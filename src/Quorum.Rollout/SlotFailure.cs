@@ -95,7 +95,7 @@ internal static partial class SlotFailure
                 + $"{name} is restarted first, and no other slot is touched until it has rejoined",
             "(2) or try to roll back: configure the earlier version again, then run "
                 + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; "
-                + $"trying is safe, because the node only refuses to start if the new version has opened the data",
+                + $"if the new version has already opened the data, the earlier version refuses to start",
             onlyThere is not null
                 ? $"(3) wiping the slot's volume is NOT safe now: {onlyThere}"
                 : $"(3) or wipe and rebuild the slot, since every shard has a started copy outside {name}: "

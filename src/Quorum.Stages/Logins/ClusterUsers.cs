@@ -138,7 +138,7 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         {
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
-                $"delete that SSM parameter, then let Quorum reset the password: {Advice.ProvisionInfra}\n"
+                $"if the stored password is wrong, delete that SSM parameter, then let Quorum reset it: {Advice.ProvisionInfra}\n"
                     + $"or store the correct password, if you know it: aws ssm put-parameter --type SecureString --overwrite "
                     + $"--name {login.PasswordParameter} --value file://FILE\n"
                     + $"or run elasticsearch-reset-password on a node, and store the new password in the same way");

@@ -141,7 +141,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
         (int Slots, string What)[] changes =
         [
             (report.Created.Count, onlyStarted ? "started, the cluster is green" : "started"),
-            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "step")}"),
+            (report.Touched.Count, $"rolled in {Words.Count(report.Sets.Count, "set")}"),
             (Removed.Count, "drained and removed"),
         ];
         var phrases = changes

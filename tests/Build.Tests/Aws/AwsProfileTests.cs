@@ -54,7 +54,7 @@ public sealed class AwsProfileTests
         }
 
         Assert.Matches(
-            "3 slots rolled in 3 steps, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "bash build.sh Deploy"));
+            "3 slots rolled in 3 sets, 1 slot drained", await PlayAsync("deploy.yml", "staging / deploy", "bash build.sh Deploy"));
         var called = await account.ActionsAsync($"{Role}-deploy");
         foreach (var action in (string[])["ecs:UpdateService", "ecr:DescribeImages", "ssm:SendCommand", "s3:PutObject", "kms:Decrypt"])
             Assert.Contains(action, called);

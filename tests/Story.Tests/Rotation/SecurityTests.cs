@@ -194,7 +194,7 @@ public sealed class SecurityTests : LabScenario
     public async Task Deploy_WithSecurityOff_SaysSoAndRunsPlain()
     {
         var (outcomes, _) = await Lab.DeployAsync(Lab.Settings with { Security = "off" });
-        Assert.StartsWith("no TLS or users: switched off by ClusterSecurity", Security(outcomes));
+        Assert.StartsWith("none: switched off by ClusterSecurity", Security(outcomes));
         Assert.Null(await Lab.LoginAsync(ClusterUse.Smoke));
         // The cluster that has formed without stays without, and it is said.
         var (again, _) = await Lab.DeployAsync();

@@ -37,11 +37,11 @@ public sealed record SecurityChoice(bool On, string Why)
             "restore the SSM parameters, or restore a snapshot into a new cluster"),
         { Formed: true } => new(
             false,
-            $"no TLS or users, because this local cluster was formed without TLS and cannot switch it on; "
+            $"none: this local cluster was formed without TLS and cannot switch it on; "
                 + $"if you need TLS, delete the cluster and its data: {Advice.Forget}"),
-        { Wanted: false } => new(false, "no TLS or users: switched off by ClusterSecurity = off"),
+        { Wanted: false } => new(false, "none: switched off by ClusterSecurity = off"),
         { ImageHasSecurity: false } =>
-            new(false, "no TLS or users, because the test image quorum.test/elasticsearch has no x-pack"),
+            new(false, "none: the test image quorum.test/elasticsearch has no x-pack, which TLS and users need"),
         _ => new(true, "TLS and users"),
     };
 }
