@@ -42,7 +42,9 @@ internal static class LostData
     /// </summary>
     private static Remedy NextStep(List<UnassignedShards> lost)
     {
-        const string checkFirst = "attach the slot's volume if it is only detached; if the volume is gone";
+        const string checkFirst =
+            "if the slot's original volume is only detached, move all shards off the slot, and then attach that volume; "
+            + "if the volume is gone";
         var indices = lost.Where(index => index.Feature is null).Select(index => index.Index).ToList();
         if (indices.Count > 0)
             return $"{checkFirst}, see what a restore would lose (this changes nothing until you confirm): {RestoreOf(indices)}";

@@ -130,13 +130,22 @@ internal static class LostShardDays
 
             await lab.MustAsync("Status");
             await lab.RunAsync(Restore);
+
+            // Follow the advice. Otherwise a shard that was rebalanced to the empty volume would be lost with that volume.
+            await ExcludeAsync(lab, slot);
+            await lab.UntilAsync(async () => (await lab.CopiesAsync(Notes)).All(copy => copy.Slot != slot));
             await lab.AttachVolumeAsync(slot);
+            await ExcludeAsync(lab, null);
             await lab.UntilShardsSettleAsync();
         })
         {
             OnRealNodes = true,
             Prints =
-                ["if it is only detached", "repair, check whether the lost data is on a detached volume", $"--confirm {Lab.ClusterName}"],
+            [
+                "is only detached, move all shards off the slot",
+                "repair, check whether the lost data is on a detached volume. If so, move all shards off",
+                $"--confirm {Lab.ClusterName}",
+            ],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
@@ -251,5 +260,11 @@ internal static class LostShardDays
         var filter = $$"""{"index.routing.allocation.require._name":"{{slot}}"}""";
         await lab.SendAsync("PUT", $"/{index}/_settings", filter);
         await lab.UntilAsync(async () => await lab.SlotOfAsync(index) == slot);
+    }
+
+    private static async Task ExcludeAsync(Lab lab, string? slot)
+    {
+        var settings = new JsonObject { ["persistent"] = new JsonObject { ["cluster.routing.allocation.exclude._name"] = slot } };
+        await lab.SendAsync("PUT", "/_cluster/settings", settings.ToJsonString());
     }
 }

@@ -17,7 +17,8 @@ internal sealed record SkippedIndex(string Name, Problem Problem, bool IsPermane
 internal sealed class RepairAlternatives(RepairSite site)
 {
     public const string CheckVolumesFirst =
-        "Before any repair, check whether the lost data is on a detached volume, and if so, attach the volume again. "
+        "Before any repair, check whether the lost data is on a detached volume. "
+        + "If so, move all shards off its slot, and then attach the volume again. "
         + "If you attach it only after the repair, Elasticsearch deletes the volume's shard copy, even if it is newer than the snapshot.";
 
     /// <summary>
