@@ -27,6 +27,8 @@ internal sealed partial class Lab
         await StartAsync(slot);
     }
 
+    public async Task<bool> HoldsAsync(string slot, string index) => (await CopiesAsync(index)).Exists(copy => copy.Slot == slot);
+
     public void ForgetDetachedVolumes()
     {
         if (Directory.Exists(At(Detached))) Directory.Delete(At(Detached), recursive: true);

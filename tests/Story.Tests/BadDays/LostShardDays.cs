@@ -133,7 +133,7 @@ internal static class LostShardDays
 
             // Follow the advice. Otherwise a shard that was rebalanced to the empty volume would be lost with that volume.
             await ExcludeAsync(lab, slot);
-            await lab.UntilAsync(async () => (await lab.CopiesAsync(Notes)).All(copy => copy.Slot != slot));
+            await lab.UntilAsync(async () => !await lab.HoldsAsync(slot, Notes));
             await lab.AttachVolumeAsync(slot);
             await ExcludeAsync(lab, null);
             await lab.UntilShardsSettleAsync();

@@ -89,7 +89,7 @@ internal sealed record DeployedCommit(DatedCommit Commit, string? EditedIn = nul
         string? Behind(string word, int distance = 1) => rest.SkipWhile(each => each != word).ElementAtOrDefault(distance);
     }
 
-    /// <summary>Returns false if the deployment included uncommitted edits from another checkout, such as a colleague's.</summary>
+    /// <summary>Returns true if the deployment had no uncommitted edits, or if its edits were made in the given checkout.</summary>
     public bool HasItsEditsIn(string root) => EditedIn is null || EditedIn == PlaceOf(root);
 
     public override string ToString()

@@ -167,7 +167,7 @@ internal sealed class ClusterReader(
         try
         {
             if (await read is { } found) return found;
-            Note("this cluster does not have that API");
+            Note("this cluster lacks this optional API, so Quorum continues without it");
         }
         catch (ElasticsearchException e) when ((int?)e.Status is >= 400 and < 500 or 501)
         {

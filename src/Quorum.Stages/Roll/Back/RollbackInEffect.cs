@@ -52,11 +52,11 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
     }
 
     private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected
-        ? $"{deployed.StandingRollback}. The nodes therefore keep their configuration. "
+        ? $"{deployed.StandingRollback}. "
             + $"This checkout still contains these rolled-back changes: "
             + $"{Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
             + $"To deploy these changes after all: {next.Overruling}"
-        : $"{deployed.StandingRollback}. The nodes therefore keep their configuration. "
+        : $"{deployed.StandingRollback}. "
             + $"Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
             + $"If this checkout already contains the fix, deploy it with {next.Overruling}";
 

@@ -90,8 +90,8 @@ internal static partial class FullSnapshots
     }
 
     /// <summary>
-    /// Returns the earlier snapshots to compare a snapshot with, to detect whether it skipped any index. These are the last one that Quorum
-    /// took, and others from about the day before.
+    /// Returns the earlier snapshots whose indices a full snapshot must also contain: the last one that Quorum took, and others from the
+    /// preceding day.
     /// </summary>
     /// <param name="isUnread">Returns true if a snapshot's index list has not been loaded yet.</param>
     public static List<SnapshotContent> Witnesses(
