@@ -136,7 +136,8 @@ public sealed class SnapshotChoiceTests
     }
 
     [Theory]
-    [InlineData("Nightly 1 orders, TeamsPart 2 orders", "more recent data for orders is in later")]
+    [InlineData("Nightly 1 orders, TeamsPart 2 orders",
+        "more recent data for orders is in later snapshots, which were not chosen because they are incomplete")]
     [InlineData("TeamsWhole 1 orders", "check that this plan lists every index you need")]
     [InlineData("TeamsPart 1 orders, Nightly 2 orders, Failed 3 orders, Drill 4 orders", null)]
     public void FullRestore_FromASnapshotThatMayLackSomething_ReportsIt(string history, string? note)

@@ -223,7 +223,7 @@ public sealed class SmokeCheckTests
     [InlineData("image-digest", "ECS was not queried")]
     [InlineData("no-shutdown-records", "does not have it")]
     [InlineData("copies-in-two-zones", "no shard yet")]
-    [InlineData("memory-locked", "is not set")]
+    [InlineData("memory-locked", "is not needed")]
     [InlineData("max-map-count", "only on loopback")]
     [InlineData("clock-skew", "no node reported its time")]
     [InlineData("tls-expiry", "plain HTTP")]

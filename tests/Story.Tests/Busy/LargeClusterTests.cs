@@ -114,7 +114,7 @@ public sealed class LargeClusterTests
         // Ignore progress lines. The lab prints each update, but a terminal overwrites the previous one.
         var lines = lab.Printed.Split('\n').Where(line => !line.Contains("verification: ") && !line.Contains(" started")).ToList();
         Assert.True(lines.Count <= TwoScreens, string.Join('\n', lines.Take(2 * TwoScreens)));
-        Assert.Contains($"{indices} indices not compared", lab.Printed.ReplaceLineEndings(" "));
+        Assert.Contains($"{indices} indices counted only", lab.Printed.ReplaceLineEndings(" "));
     }
 
     private static async Task<List<Exchanged>> MeterAsync(Lab lab, string command)
