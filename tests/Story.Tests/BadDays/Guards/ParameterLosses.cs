@@ -117,7 +117,7 @@ internal static partial class ParameterLosses
         await DeleteAsync(lab, ca);
         await DeleteAsync(lab, trusted);
 
-        var day = FromStatus with { ByHand = [("copy ca.crt", _ => PutBackAsync(lab, trusted, values[trusted]))] };
+        var day = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => PutBackAsync(lab, trusted, values[trusted]))] };
         await new Follower(lab, day).FollowAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
     }
