@@ -208,7 +208,8 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         if (!command.StartsWith("Destroy")) return;
 
         var deleted = before - Account.Keys.Count();
-        Require(Regex.IsMatch(run.Output, $@"\b{deleted} resources of \S+ will be deleted"), $"it deleted {deleted}, and announced others");
+        var counted = deleted == 1 ? "1 resource" : $"{deleted} resources";
+        Require(Regex.IsMatch(run.Output, $@"\b{counted} of \S+ will be deleted"), $"it deleted {deleted}, and announced others");
     }
 
     private Task<LabRun> RunAsync(string command) =>
