@@ -62,7 +62,7 @@ public sealed class LostConnectionTests
                 new TransientPortException("ecs:ListTasks: no answer in time"),
                 Local with { Cloud = CloudKind.Aws, Profile = "prod" }));
         Assert.Contains("credentials", told.WayOut);
-        Assert.DoesNotContain("embedded", told.WayOut);
+        Assert.DoesNotMatch("embedded|temp/local", told.WayOut);
     }
 
     public static TheoryData<Exception> No =>
