@@ -42,7 +42,6 @@ internal static class DeployDays
         })
         {
             Runbook = "stuck-roll",
-            ByHand = [("correct it", lab => ReplicateAsync(lab, 1))],
             Prints = [@"problem: copies of books\[\d\] are unassigned"],
             Afterwards = lab => lab.MustAsync("Deploy"),
         },

@@ -180,7 +180,7 @@ public sealed class ClusterFolderTests : LabScenario
             (await PlanAsync()).Declared);
         var compared = await Lab.OnClusterAsync((context, _) => new DeploymentPlanner(context).CreateAsync("artifacts/plan.json", default));
         Assert.Equal(("create role intern\ncreate user bob\n", true), (compared.Declared, compared.Changes));
-        Assert.Contains("secrets/bob is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
+        Assert.Contains("secrets/bob. That parameter is missing", (await Assert.ThrowsAsync<StageException>(DeployAsync)).Message);
 
         using var aws = new AwsClients(Lab.Settings);
         var store = new SecretStore(aws.Ssm, new Redaction());
