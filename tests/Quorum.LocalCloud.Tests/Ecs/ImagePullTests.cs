@@ -1,4 +1,3 @@
-using Amazon.ECS.Model;
 using Quorum.Foundation;
 using Quorum.LocalCloud.Tests.Host;
 using Quorum.Models.Ecs;

@@ -1,4 +1,3 @@
-using Quorum.Elasticsearch;
 using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Rollout.Reshaping;
