@@ -27,7 +27,12 @@ internal sealed partial class Lab
         await StartAsync(slot);
     }
 
-    public async Task<bool> HoldsAsync(string slot, string index) => (await CopiesAsync(index)).Exists(copy => copy.Slot == slot);
+    /// <summary>Also waits for all relocations, because a shard that is still moving to the slot is not listed on it yet.</summary>
+    public Task UntilDrainedAsync(string slot, string index) => UntilAsync(async () =>
+    {
+        var health = await GetAsync("/_cluster/health");
+        return (int)health["relocating_shards"]! == 0 && !(await CopiesAsync(index)).Exists(copy => copy.Slot == slot);
+    });
 
     public void ForgetDetachedVolumes()
     {

@@ -189,7 +189,7 @@ public static class HtmlReport
         var which = (before, after) switch
         {
             (null, _) => "After the run",
-            (_, null) => "The state after the run could not be read. Before the run",
+            (_, null) => "Before the run (no later state was recorded)",
             _ => "Before → after the run",
         };
         var health = new[] { before, after }.OfType<ClusterStatus>().Select(status => status.Health.ToString().ToLowerInvariant());

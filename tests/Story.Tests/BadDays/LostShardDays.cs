@@ -133,7 +133,7 @@ internal static class LostShardDays
 
             // Follow the advice. Otherwise a shard that was rebalanced to the empty volume would be lost with that volume.
             await ExcludeAsync(lab, slot);
-            await lab.UntilAsync(async () => !await lab.HoldsAsync(slot, Notes));
+            await lab.UntilDrainedAsync(slot, Notes);
             await lab.AttachVolumeAsync(slot);
             await ExcludeAsync(lab, null);
             await lab.UntilShardsSettleAsync();
@@ -146,6 +146,7 @@ internal static class LostShardDays
                 "repair, check whether the lost data is on a detached volume. If so, move all shards off",
                 $"--confirm {Lab.ClusterName}",
             ],
+            NeverPrints = ["outdated copy", "documents back"],
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("outdated-copy", "only a copy survives that has missed two writes", async lab =>
