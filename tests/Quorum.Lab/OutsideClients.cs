@@ -6,13 +6,13 @@ namespace Quorum.Testing;
 /// <param name="Lost">The number of acknowledged documents that are missing from at least one shard copy.</param>
 /// <param name="WithoutMaster">The periods in which no node reported a master. Each master handover causes such a period.</param>
 /// <param name="FewestVoters">The size of the smallest voting configuration that was observed.</param>
-internal sealed record OutsideView(int Acknowledged, int Lost, int Looks, int Red, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
+internal sealed record OutsideView(int Acknowledged, int Lost, int Polls, int Red, IReadOnlyList<TimeSpan> WithoutMaster, int FewestVoters)
 {
     public bool IsUnharmed(int handovers) =>
-        this is { Acknowledged: > 0, Lost: 0, Looks: > 0, Red: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
+        this is { Acknowledged: > 0, Lost: 0, Polls: > 0, Red: 0, FewestVoters: >= 3 } && WithoutMaster.Count <= handovers;
 
     public override string ToString() =>
-        $"{Acknowledged} acknowledged writes, {Lost} lost; {Looks} looks, {Red} red, at least {FewestVoters} voters, "
+        $"{Acknowledged} acknowledged writes, {Lost} lost; {Polls} polls, {Red} red, at least {FewestVoters} voters, "
         + (WithoutMaster is []
             ? "always a master"
             : $"no master for {string.Join(" and ", WithoutMaster.Select(time => $"{time.TotalSeconds:0.0} s"))}");
@@ -57,7 +57,7 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
 
     private async Task<OutsideView> WatchAsync(Task change)
     {
-        var (looks, red, voters, gaps) = (0, 0, int.MaxValue, new List<TimeSpan>());
+        var (polls, red, voters, gaps) = (0, 0, int.MaxValue, new List<TimeSpan>());
         DateTimeOffset? masterLost = null;
         for (; !change.IsCompleted; await lab.Clock.Delay(Pause, lab.Cancellation))
         {
@@ -69,10 +69,10 @@ internal sealed class OutsideClients(Lab lab, HttpClient http)
             EndGap();
             voters = Math.Min(voters, state["metadata"]!["cluster_coordination"]!["last_committed_config"]!.AsArray().Count);
             if ((string?)(await RequireAsync(HttpMethod.Get, "/_cluster/health"))["status"] == "red") red++;
-            looks++;
+            polls++;
         }
         EndGap();
-        return new(0, 0, looks, red, gaps, voters);
+        return new(0, 0, polls, red, gaps, voters);
 
         void EndGap()
         {

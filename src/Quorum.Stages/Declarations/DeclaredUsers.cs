@@ -198,8 +198,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         if (await store.ReadAsync(names.UserPassword(user), cancellation) is not null) return;
 
         throw new StageException(
-            $"Quorum reserves two Elasticsearch user names for {change.Id}, to rotate its password. "
-                + $"It needs the name {user}, but somebody created a user of that name by hand.",
+            $"{ClusterAccounts.NameIsTaken(user, $"{change.Id}")}.",
             $"delete user {user} from Elasticsearch, then {Advice.Again}; nothing in cluster/ was applied");
     }
 

@@ -94,8 +94,7 @@ internal sealed class Objections
             .Where(name => _content.Stored.ContainsKey(new(Kind.OtherUser, name)));
         foreach (var name in taken)
         {
-            var problem = $"Quorum reserves two Elasticsearch user names for {user.Id}, to rotate its password. "
-                + $"It needs the name {name}, but somebody created a user of that name by hand";
+            var problem = ClusterAccounts.NameIsTaken(name, $"{user.Id}");
             Add(Refusals, user, problem, $"choose another name for {user.Id}, or delete user {name} from Elasticsearch");
         }
     }

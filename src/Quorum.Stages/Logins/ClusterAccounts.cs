@@ -329,8 +329,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
         if (foreign is null) return users;
 
         throw new StageException(
-            $"The Elasticsearch user {foreign.Username} was already created by hand. "
-                + $"Quorum needs that name, because the login {account} alternates between the users {account}-a and {account}-b.",
+            $"{NameIsTaken(foreign.Username, $"the login {account}")}.",
             $"choose another name for the login, or delete the user {foreign.Username}");
     }
 
@@ -343,6 +342,10 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     ];
 
     internal static string[] UserNamesOf(string account) => [$"{account}-a", $"{account}-b"];
+
+    internal static string NameIsTaken(string userName, string owner) =>
+        $"Quorum reserves two Elasticsearch user names for {owner}, to rotate its password. "
+            + $"It needs the name {userName}, but somebody created a user of that name by hand";
 
     private static NativeUser UserOf(Account account, string name)
     {

@@ -58,7 +58,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         if (misfit.Volumes is not [var volume])
         {
             yield return $"remove the slot tag from each volume that {misfit.Slot} must not use: "
-                + $"{DuplicateVolumes.Untag("VOLUME", settings)}";
+                + $"{DuplicateVolumes.Untag("VOLUME", settings.Region)}";
             yield break;
         }
 
@@ -77,7 +77,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
             + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
             + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
         yield return "only then untag the original volume (if you untag it earlier, the slot gets an empty volume): "
-            + $"{DuplicateVolumes.Untag(volume.VolumeId, settings)}";
+            + $"{DuplicateVolumes.Untag(volume.VolumeId, settings.Region)}";
     }
 
     /// <summary>

@@ -2,6 +2,7 @@ using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Running;
+using Quorum.Stack;
 
 namespace Quorum.Status;
 
@@ -119,8 +120,9 @@ internal static class SlotLinks
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
             + $"{volumes[0]} is the oldest, and so probably the original";
-        var untag = Aws($"delete-tags --resources {string.Join(' ', volumes.Skip(1))} --tags Key=quorum:slot", seen);
-        Remedy remedy = $"to use the oldest volume, remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
+        var untag = DuplicateVolumes.Untag(string.Join(' ', volumes.Skip(1)), seen.Infra?.Region);
+        Remedy remedy = $"first check which volume has the slot's latest data. If that is {volumes[0]}, "
+            + $"remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
             + $"to use a restored volume instead, see {Advice.Docs("stack")}";
         return new("several-volumes", $"{slot.Name} cannot tell which volume is its own", why, remedy, Page);
     }
@@ -128,7 +130,8 @@ internal static class SlotLinks
     private static DiagnosedProblem HeldVolume(SlotSymptoms slot, Symptoms seen)
     {
         var volume = slot.Machine!.Volumes[0];
-        var detach = Aws($"detach-volume --volume-id {volume.Id}{(volume.IsHolderRunning ? "" : " --force")}", seen);
+        var force = volume.IsHolderRunning ? "" : " --force";
+        var detach = $"aws ec2 detach-volume --volume-id {volume.Id}{force} --region {seen.Infra?.Region}";
         var (holder, first) = volume.IsHolderRunning
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");
@@ -173,8 +176,6 @@ internal static class SlotLinks
         Advice.RefreshInstances.With("--slot-to-refresh", string.Join('+', slots.Select(slot => slot.Name)));
 
     private static Advice NewVolume(SlotSymptoms slot) => Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name).With("--new-volume");
-
-    private static string Aws(string call, Symptoms seen) => $"aws ec2 {call} --region {seen.Infra?.Region}";
 
     private static string Names(IEnumerable<SlotSymptoms> slots) => Words.List(slots.Select(slot => slot.Name), Shown);
 }

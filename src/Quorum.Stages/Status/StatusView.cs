@@ -177,6 +177,9 @@ public static class StatusView
             (false, true) => TableBorder.Simple,
             _ => TableBorder.Ascii2,
         });
+        var marksVoters = !dropped.Contains("Roles") && status.Zones.SelectMany(zone => zone.Slots).Any(slot => slot.Votes);
+        if (marksVoters && !wide) table.Caption("* votes in master elections");
+
         var roles = wide ? "Roles (*voter)" : "Roles";
         string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];
         foreach (var column in columns.Except(dropped))

@@ -148,7 +148,7 @@ internal sealed partial class CallerWorkflows
     /// <returns>The calls in reverse order, so that editing one does not shift the positions of the remaining calls.</returns>
     private List<Call> Calls(string file, string text)
     {
-        if (YamlSyntax.FirstError(text) is (var line, _)) return Unread(line);
+        if (YamlSyntax.FirstError(text) is { Line: var line }) return Unread(line);
 
         var yaml = new YamlStream();
         try

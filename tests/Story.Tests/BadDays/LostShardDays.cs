@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
 using static Quorum.Stories.BadDays.WatchedIndex;
 using static Quorum.Testing.PromiseBrokenException;
 
@@ -265,7 +266,7 @@ internal static class LostShardDays
 
     private static async Task ExcludeAsync(Lab lab, string? slot)
     {
-        var settings = new JsonObject { ["persistent"] = new JsonObject { ["cluster.routing.allocation.exclude._name"] = slot } };
+        var settings = new JsonObject { ["persistent"] = new JsonObject { [ElasticsearchClient.ExcludedNames] = slot } };
         await lab.SendAsync("PUT", "/_cluster/settings", settings.ToJsonString());
     }
 }

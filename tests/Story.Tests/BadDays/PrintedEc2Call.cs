@@ -22,7 +22,7 @@ internal static partial class PrintedEc2Call
         {
             ("detach-volume", ["--volume-id", var volume, .. var force]) =>
                 aws.Ec2.DetachVolumeAsync(new() { VolumeId = volume, Force = force is ["--force"] }),
-            ("delete-tags", ["--resources", .. var volumes, "--tags", var tag]) =>
+            ("delete-tags", ["--tags", var tag, "--resources", .. var volumes]) =>
                 aws.Ec2.DeleteTagsAsync(new() { Resources = [.. volumes], Tags = [new(tag["Key=".Length..])] }),
             _ => throw new PromiseBrokenException($"the lab does not know this command: {line}"),
         };

@@ -110,7 +110,7 @@ public sealed class ApplicationTests : LabScenario
         var wiki = await Assert.ThrowsAsync<StageException>(() => RunAsync("Application", "--application-name", "wiki"));
         var shop = await Assert.ThrowsAsync<StageException>(() => RunAsync("Reader", "--reader-name", "shop", "--reader-indices", "*"));
 
-        Assert.Contains("created by hand", wiki.Message);
+        Assert.Contains("somebody created a user of that name by hand", wiki.Message);
         Assert.Contains("belongs to an application", shop.Message);
     }
 

@@ -84,6 +84,6 @@ public sealed class SharedCluster : IAsyncDisposable
         var needed = AllEndToEndTests.Find(trial.Needs);
         await RunNeededAsync(needed);
         if (!_held.ContainsKey(needed.Name)) await RunAsync(needed);
-        Require(_held[needed.Name], $"it was not played, because {needed.Name} did not hold");
+        Require(_held[needed.Name], $"it was not run, because {needed.Name} failed");
     }
 }

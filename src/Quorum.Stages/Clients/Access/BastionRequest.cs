@@ -117,7 +117,7 @@ internal sealed record BastionResponse(
     {
         Body = """
             {"error":{"type":"not_sent_by_quorum",
-            "reason":"no key created: Quorum connects by RunCommand, which would keep it in its history; install session-manager-plugin"}}
+            "reason":"no API key was created, because RunCommand would store the key in its history; install session-manager-plugin"}}
             """u8.ToArray(),
     };
 

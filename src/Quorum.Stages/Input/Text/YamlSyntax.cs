@@ -10,8 +10,6 @@ internal static partial class YamlSyntax
     public const string Form =
         "write name: value, with a space after the colon; indent with spaces; put values such as * in quotes";
 
-    private const string HalfSurrogate = @"a \u escape is only half of a surrogate pair";
-
     /// <returns>A parser for the validated text, or null if the file is not valid YAML.</returns>
     public static Parser? Open(TextFile file, Findings findings)
     {
@@ -20,7 +18,7 @@ internal static partial class YamlSyntax
 
         if (first.Problem == JsonText.TooDeep)
         {
-            findings.Refuse(file.Path, (int)first.Line, first.Problem, "check that it is the file you meant");
+            findings.Refuse(file.Path, (int)first.Line, first.Problem, first.Remedy);
             return null;
         }
 
@@ -28,9 +26,8 @@ internal static partial class YamlSyntax
         var remainingError = FirstError(indented);
         if (remainingError is not { } remaining) return Parse(indented);
 
-        var (line, problem) = FirstWrongSpace(file) ?? remaining;
-        var advice = problem == HalfSurrogate ? "replace the escape with the character itself" : Form;
-        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", advice);
+        var (line, problem, remedy) = FirstWrongSpace(file) ?? remaining;
+        findings.Refuse(file.Path, Math.Min((int)line, file.Lines.Count()), $"not valid YAML ({problem})", remedy);
         return null;
     }
 
@@ -39,12 +36,12 @@ internal static partial class YamlSyntax
         EnclosedValue().Replace(text, found => found.Value.Replace("\n", $"\n{found.Groups["indent"]}  "));
 
     // YamlDotNet reports the wrong line for a misplaced tab or non-breaking space, so this method finds the correct line.
-    private static (long Line, string Problem)? FirstWrongSpace(TextFile file)
+    private static SyntaxError? FirstWrongSpace(TextFile file)
     {
         foreach (var (number, text) in file.Lines)
         {
             if (WrongSpace().IsMatch(text))
-                return (number, "a tab or a non-breaking space is used instead of a normal space");
+                return new(number, "a tab or a non-breaking space is used instead of a normal space");
         }
 
         return null;
@@ -56,7 +53,7 @@ internal static partial class YamlSyntax
     /// Returns the first syntax error, or null. It stops as soon as the text is nested too deeply, because the parser
     /// gets slower with each level.
     /// </summary>
-    public static (long Line, string Problem)? FirstError(string text)
+    public static SyntaxError? FirstError(string text)
     {
         var parser = Parse(text);
         try
@@ -66,22 +63,26 @@ internal static partial class YamlSyntax
             {
                 // Allow two extra levels, because YamlDotNet also counts the YAML stream and the document as nesting levels.
                 depth += parser.Current!.NestingIncrease;
-                if (depth > JsonText.MaxDepth + 2) return (parser.Current.Start.Line, JsonText.TooDeep);
+                if (depth > JsonText.MaxDepth + 2)
+                    return new(parser.Current.Start.Line, JsonText.TooDeep, "check that it is the file you meant");
             }
 
             return null;
         }
         catch (YamlException error)
         {
-            return (error.Start.Line, error.Message.TrimEnd('.'));
+            return new(error.Start.Line, error.Message.TrimEnd('.'));
         }
         catch (ArgumentException)
         {
-            return (parser.Current?.Start.Line ?? 1, HalfSurrogate);
+            return new(
+                parser.Current?.Start.Line ?? 1,
+                @"a \u escape is only half of a surrogate pair",
+                "replace the escape with the character itself");
         }
         catch (InvalidOperationException)
         {
-            return (parser.Current?.Start.Line ?? 1, "a closing bracket may be missing");
+            return new(parser.Current?.Start.Line ?? 1, "a closing bracket may be missing");
         }
     }
 
@@ -92,4 +93,6 @@ internal static partial class YamlSyntax
 
     [GeneratedRegex(@"^ *\t\s*[^\s#]|^[^#]*:\u00A0")]
     private static partial Regex WrongSpace();
+
+    internal sealed record SyntaxError(long Line, string Problem, string Remedy = Form);
 }
