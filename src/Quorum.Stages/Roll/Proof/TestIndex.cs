@@ -12,11 +12,6 @@ internal static class TestIndex
 {
     private const string ExcludedNames = "index.routing.allocation.exclude._name";
 
-    /// <summary>
-    /// How long to wait for the test index's primary shard to start. Elasticsearch's create index API has the same default.
-    /// </summary>
-    private static readonly TimeSpan PrimaryLimit = TimeSpan.FromSeconds(30);
-
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
 
     /// <param name="index">A name that no other run uses.</param>
@@ -35,7 +30,7 @@ internal static class TestIndex
         catch (ElasticsearchException repeated) when (repeated.Type == "resource_already_exists_exception")
         {
             // The request was retried, and its first attempt created the index. The primary may not have started yet, so wait for it.
-            var wait = new Wait($"the primary of {index}", PrimaryLimit, Pause, client.Clock);
+            var wait = new Wait($"the primary of {index}", ElasticsearchClient.PrimaryStartTime, Pause, client.Clock);
             await wait.UntilAsync(async () => await EveryCopy.CopiesAsync(client, index, cancellation) is not [], cancellation);
         }
 

@@ -8,6 +8,8 @@ namespace Quorum.Tests.Clients.Elasticsearch;
 /// <summary>Tests a write that takes effect but whose response is lost, so that Elasticsearch rejects the retry.</summary>
 public sealed class RepeatedWriteTests : HttpMessageHandler
 {
+    private static readonly TimeSpan SlowResponse = TimeSpan.FromMilliseconds(400);
+
     private readonly List<string> _writes = [];
     private readonly Queue<string> _primaryStates = new(["UNASSIGNED", "STARTED"]);
     private (HttpStatusCode Status, string Type) _refusal = (HttpStatusCode.NotFound, "aliases_not_found_exception");
@@ -40,6 +42,18 @@ public sealed class RepeatedWriteTests : HttpMessageHandler
     }
 
     [Fact]
+    public async Task Index_WhosePrimariesStartSlowly_IsCreatedWithOneRequest()
+    {
+        _refusal = (HttpStatusCode.BadRequest, "resource_already_exists_exception");
+        var options = new ElasticsearchClientOptions { AttemptTimeout = SlowResponse / 4, RoundPause = TimeSpan.Zero };
+        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], options);
+
+        await client.CreateIndexAsync("slow", shards: 3, replicas: 1, default);
+
+        Assert.Equal(["/slow"], _writes);
+    }
+
+    [Fact]
     public async Task TestIndex_CreatedTwiceInAnUpgrade_KeepsItsFilterUntilThePrimaryHasStarted()
     {
         _refusal = (HttpStatusCode.BadRequest, "resource_already_exists_exception");
@@ -69,10 +83,17 @@ public sealed class RepeatedWriteTests : HttpMessageHandler
             return Answer($$"""[{"index":"proof","shard":"0","prirep":"p","state":"{{_primaryStates.Dequeue()}}"}]""");
 
         _writes.Add(path);
+        if (_writes is ["/slow"]) return AnswerSlowlyAsync(cancellationToken);
         if (_writes.Count == 1) throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
 
         var refusal = new JsonObject { ["error"] = new JsonObject { ["type"] = _refusal.Type } };
         return path == _writes[0] ? Answer(refusal.ToJsonString(), _refusal.Status) : Answer("{}");
+    }
+
+    private static async Task<HttpResponseMessage> AnswerSlowlyAsync(CancellationToken cancellation)
+    {
+        await Task.Delay(SlowResponse, cancellation);
+        return await Answer("{}");
     }
 
     private static Task<HttpResponseMessage> Answer(string body, HttpStatusCode status = HttpStatusCode.OK) =>

@@ -10,6 +10,9 @@ namespace Quorum.Elasticsearch;
 // Indices, their shards and documents. Writes of documents are never repeated here: the caller decides what to do when an answer is lost.
 public sealed partial class ElasticsearchClient
 {
+    /// <summary>How long Elasticsearch waits for a new index's primary shards to start before it responds.</summary>
+    internal static readonly TimeSpan PrimaryStartTime = TimeSpan.FromSeconds(30);
+
     /// <summary>Every copy of every shard, in the order index, shard, primary first, node.</summary>
     public Task<IReadOnlyList<ShardCopy>> ShardsAsync(CancellationToken cancellation) => CopiesAtAsync("/_cat/shards", cancellation);
 
@@ -58,7 +61,7 @@ public sealed partial class ElasticsearchClient
     public Task CreateIndexAsync(string index, int shards, int replicas, CancellationToken cancellation)
     {
         var settings = new JsonObject { ["index.number_of_shards"] = shards, ["index.number_of_replicas"] = replicas };
-        return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}", new JsonObject { ["settings"] = settings }, cancellation);
+        return ChangeAsync(HttpMethod.Put, $"/{Escape(index)}", new JsonObject { ["settings"] = settings }, cancellation, PrimaryStartTime);
     }
 
     /// <summary>Deletes the index if it exists.</summary>
