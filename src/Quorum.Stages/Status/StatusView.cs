@@ -178,7 +178,7 @@ public static class StatusView
             _ => TableBorder.Ascii2,
         });
         var marksVoters = !dropped.Contains("Roles") && status.Zones.SelectMany(zone => zone.Slots).Any(slot => slot.Votes);
-        if (marksVoters && !wide) table.Caption("* votes in master elections");
+        if (marksVoters && !wide) table.Caption("* this node votes in master elections");
 
         var roles = wide ? "Roles (*voter)" : "Roles";
         string[] columns = ["Zone", "Slot", "State", roles, "Version", "Digest", "Rev", "Disk", "Heap", "Copies", "Up"];

@@ -82,7 +82,7 @@ public sealed class TerminalTests : IDisposable
         Assert.All(rows, row => Assert.InRange(row.TrimEnd().Length, 1, 80));
         Assert.Equal(SampleReport.Of().After!.Zones.Sum(zone => zone.Slots.Count), rows.Length);
         Assert.Contains("01234567", rows[0], StringComparison.Ordinal);
-        Assert.Contains(lines, line => line.Trim() == "* votes in master elections");
+        Assert.Contains(lines, line => line.Trim() == "* this node votes in master elections");
     }
 
     [Theory]
