@@ -39,8 +39,14 @@ internal static class EcsArea
 
         Add("ListContainerInstances", r =>
         {
-            r.Refuse(Unsupported, "filter", "status");
-            return List(r, "containerInstanceArns", ClusterOf(r).Instances.Select(i => i.Arn));
+            var instances = ClusterOf(r).Instances.AsEnumerable();
+            if (r.Text("status") == "ACTIVE") instances = instances.Where(instance => instance.Status == EcsInstanceStatus.Active);
+            else r.Refuse(Unsupported, "status");
+
+            if (r.Text("filter") == "agentConnected==true") instances = instances.Where(instance => instance.AgentConnected);
+            else r.Refuse(Unsupported, "filter");
+
+            return List(r, "containerInstanceArns", instances.Select(instance => instance.Arn));
         });
         Add("DescribeContainerInstances", r => Describe(
             r, "containerInstances", "container-instance", MaxDescribed, EcsModel.FindInstance, EcsAnswers.Instance));

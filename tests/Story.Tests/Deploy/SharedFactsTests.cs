@@ -45,7 +45,9 @@ public sealed class SharedFactsTests : LabScenario
         var deploy = await DeployAsync(after: "users: up to date", Lab.Conditions.Exchanges.Clear);
 
         Assert.True(deploy.Succeeded, deploy.Output);
-        Assert.Single(Lab.Conditions.Exchanges, call => call.Call.EndsWith(".DescribeContainerInstances", StringComparison.Ordinal));
+        var listing = Assert.Single(
+            Lab.Conditions.Exchanges, call => call.Call.EndsWith(".ListContainerInstances", StringComparison.Ordinal));
+        Assert.Contains("agentConnected==true", listing.Question);
     }
 
     [Fact]

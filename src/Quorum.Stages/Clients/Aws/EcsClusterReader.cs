@@ -24,6 +24,8 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
     /// <summary>By ARN. ECS lists a stopped task for an hour, and the task never changes again.</summary>
     private Dictionary<string, EcsTask> _stoppedTasks = [];
 
+    private List<ContainerInstance> _readyInstances = [];
+
     /// <returns>All services; none when the cluster does not exist.</returns>
     public async Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken cancellation)
     {
@@ -77,11 +79,33 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
         answer => answer.Tasks,
         cancellation);
 
-    public async Task<IReadOnlyList<ContainerInstance>> InstancesAsync(CancellationToken cancellation) => await DescribeAsync(
-        await PagesAsync(
-            next => ecs.ListContainerInstancesAsync(new() { Cluster = cluster, NextToken = next }, cancellation),
+    public async Task<IReadOnlyList<ContainerInstance>> InstancesAsync(CancellationToken cancellation) =>
+        await InstancesAsync(await InstanceArnsAsync(status: null, filter: null, cancellation), cancellation);
+
+    /// <summary>
+    /// Returns the instances that can start a task. A roll needs them at every poll, and their descriptions are large, so they are
+    /// described again only when ECS lists other instances. Their task counts and free resources may therefore be out of date.
+    /// </summary>
+    internal async Task<IReadOnlyList<ContainerInstance>> ReadyInstancesAsync(CancellationToken cancellation)
+    {
+        var listed = await InstanceArnsAsync(ContainerInstanceStatus.ACTIVE, "agentConnected==true", cancellation);
+        var known = _readyInstances;
+        var isUnchanged = listed.ToHashSet().SetEquals(known.Select(instance => instance.ContainerInstanceArn));
+        if (isUnchanged) return known;
+
+        var described = await InstancesAsync(listed, cancellation);
+        return _readyInstances = [.. described.Where(instance => instance is { Status: "ACTIVE", AgentConnected: true })];
+    }
+
+    private Task<List<string>> InstanceArnsAsync(ContainerInstanceStatus? status, string? filter, CancellationToken cancellation) =>
+        PagesAsync(
+            next => ecs.ListContainerInstancesAsync(
+                new() { Cluster = cluster, Status = status, Filter = filter, NextToken = next }, cancellation),
             page => (page.ContainerInstanceArns, page.NextToken),
-            cancellation),
+            cancellation);
+
+    private Task<IReadOnlyList<ContainerInstance>> InstancesAsync(List<string> arns, CancellationToken cancellation) => DescribeAsync(
+        arns,
         InstancesPerCall,
         some => ecs.DescribeContainerInstancesAsync(new() { Cluster = cluster, ContainerInstances = some }, cancellation),
         answer => answer.ContainerInstances,

@@ -143,9 +143,8 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
     private async Task<Dictionary<string, string?>> ReadyInstancesAsync(CancellationToken cancellation)
     {
         var ready = new Dictionary<string, string?>(StringComparer.Ordinal);
-        foreach (var instance in await _cluster.InstancesAsync(cancellation))
+        foreach (var instance in await _cluster.ReadyInstancesAsync(cancellation))
         {
-            if (instance.Status != "ACTIVE" || instance.AgentConnected != true) continue;
             if (EcsClusterReader.SlotOf(instance) is not { } slot) continue;
             // With two instances for one slot, it is unclear which one is the slot's own.
             if (!ready.TryAdd(slot, instance.Ec2InstanceId)) ready[slot] = null;
