@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Amazon.ECS;
 using Amazon.ECS.Model;
@@ -24,7 +25,7 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
     /// <summary>By ARN. ECS lists a stopped task for an hour, and the task never changes again.</summary>
     private Dictionary<string, EcsTask> _stoppedTasks = [];
 
-    private List<ContainerInstance> _readyInstances = [];
+    private ImmutableArray<ContainerInstance> _readyInstances = [];
 
     /// <returns>All services; none when the cluster does not exist.</returns>
     public async Task<IReadOnlyList<Service>> ServicesAsync(CancellationToken cancellation)
