@@ -59,13 +59,13 @@ public interface IRehearse : IStage
 
     private Task InterruptAsync(string choice, CancellationToken cancellation)
     {
-        var law = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
+        var testRun = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
         {
             Project = TestRun.Stories,
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
             Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
         };
-        return Session.PlayAsync(law, test => test.IsInterruptionTest, Testing.TestPart.Whole, cancellation);
+        return Session.RunAndReportAsync(testRun, test => test.IsInterruptionTest, Testing.TestPart.Whole, cancellation);
     }
 
     private RehearsalOptions Options()

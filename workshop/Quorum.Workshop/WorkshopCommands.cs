@@ -23,7 +23,7 @@ internal static class WorkshopCommands
     /// <summary>Runs the selected tests and prints their report at the end of the build's output.</summary>
     /// <param name="part">The part of the selected tests that this job runs. Other jobs run the remaining parts.</param>
     /// <exception cref="StageException">A test failed, or none ran.</exception>
-    public static async Task PlayAsync(
+    public static async Task RunAndReportAsync(
         this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CancellationToken cancellation)
     {
         var all = await run.ListAsync(cancellation);

@@ -41,32 +41,32 @@ internal static class Team
     });
 
     /// <summary>Runs each history in its own lab, with a test variant that the random seed selects.</summary>
-    /// <param name="play">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
+    /// <param name="run">Returns false for a history that cannot happen, because Deploy refuses one of its commits.</param>
     /// <param name="most">The maximum number of histories to run, not counting those that cannot happen.</param>
-    public static async Task RunAsync<T>(string property, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> play)
+    public static async Task RunAsync<T>(string property, IEnumerable<History> histories, int most, Func<Lab, History, T, Task<bool>> run)
         where T : struct, Enum
     {
         var chance = new SeededRandom(SampleSeed.Value).Fork(property);
         var circumstances = Enum.GetValues<T>();
-        var (played, failures) = (0, new List<string>());
-        foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => played < most))
+        var (completed, failures) = (0, new List<string>());
+        foreach (var history in histories.OrderBy(_ => chance.NextUInt64()).TakeWhile(_ => completed < most))
         {
             var circumstance = circumstances[chance.NextUInt64() % (ulong)circumstances.Length];
             await using var lab = await Lab.OpenAsync(Start);
             try
             {
-                if (await play(lab, history, circumstance)) played++;
+                if (await run(lab, history, circumstance)) completed++;
             }
             catch (PromiseBrokenException broken)
             {
-                played++;
+                completed++;
                 var printed = failures.Count < FailuresShown ? $"\n{lab.Printed}" : "";
                 failures.Add($"{history.Name}, {circumstance}: {broken.Message}{printed}");
             }
         }
 
-        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {played} histories of the property test for {property}");
-        Assert.NotEqual(0, played);
-        Assert.True(failures is [], $"{failures.Count} of {played} histories failed.\n{string.Join('\n', failures)}");
+        TestContext.Current.TestOutputHelper!.WriteLine($"[COUNT] {completed} histories of the property test for {property}");
+        Assert.NotEqual(0, completed);
+        Assert.True(failures is [], $"{failures.Count} of {completed} histories failed.\n{string.Join('\n', failures)}");
     }
 }

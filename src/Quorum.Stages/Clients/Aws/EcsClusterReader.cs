@@ -85,7 +85,7 @@ public sealed class EcsClusterReader(IAmazonECS ecs, string cluster)
 
     /// <summary>
     /// Returns the instances that can start a task. A roll needs them at every poll, and their descriptions are large, so they are
-    /// described again only when ECS lists other instances. Their task counts and free resources may therefore be out of date.
+    /// described again only when the list changes. Their task counts and free resources may therefore be out of date.
     /// </summary>
     internal async Task<IReadOnlyList<ContainerInstance>> ReadyInstancesAsync(CancellationToken cancellation)
     {

@@ -74,7 +74,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         if ($"{body[DeclaredUsers.OwnPasswordField]}" == "true") account = AsPerson(account, body);
 
         account = account with { Key = KeyChoiceOf(body[DeclaredUsers.KeyField]) };
-        if (body["rights"] is { } rights) account = WithRights(account, rights);
+        if (body["rights"] is { } rights) account = WithPermissions(account, rights);
 
         var roles = account.Roles.Union(JsonTree.Texts(body["roles"]));
         return account with { Roles = [.. roles], Declared = true };
@@ -139,7 +139,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         return choice ?? KeyChoice.None;
     }
 
-    private Account WithRights(Account account, JsonNode word)
+    private Account WithPermissions(Account account, JsonNode word)
     {
         if (!account.KeepsItsPermissions)
         {
