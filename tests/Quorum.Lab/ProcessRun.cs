@@ -153,7 +153,7 @@ internal sealed class TemporaryFolder(bool prefersMemory = false) : IDisposable
     private const string Prefix = "quorum build ", Memory = "/dev/shm";
     private const long EnoughBytes = 1L << 30;
 
-    public string Path { get; } = Create(prefersMemory).FullName;
+    public string Path { get; } = RealPath.Of(Create(prefersMemory));
 
     public string At(string relative) => System.IO.Path.Combine(Path, relative);
 

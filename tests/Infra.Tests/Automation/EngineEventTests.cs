@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using Pulumi.Automation;
 using Pulumi.Automation.Events;
 
@@ -7,7 +6,6 @@ namespace Infra.Tests.Automation;
 /// <summary>
 /// These tests run with both Pulumi.Automation and its stand-in, to verify that both parse engine events in the same way.
 /// </summary>
-[UnsupportedOSPlatform("windows")]
 public sealed class EngineEventTests : PulumiTest
 {
     [Theory]
@@ -38,7 +36,7 @@ public sealed class EngineEventTests : PulumiTest
 
     private async Task<EngineEvent> ReadAsync(string line)
     {
-        pulumi.Answer("preview", $"echo '{line}' >>\"$log\"\n{FakePulumi.Events("{}")}");
+        pulumi.Answer("preview", FakePulumi.Log(line) + FakePulumi.Events("{}"));
         using var stack = await LocalWorkspace.SelectStackAsync(new LocalProgramArgs("prod", pulumi.Root), CancellationToken.None);
         var events = new List<EngineEvent>();
         await stack.PreviewAsync(new() { OnEvent = events.Add }, CancellationToken.None);

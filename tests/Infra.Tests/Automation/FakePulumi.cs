@@ -1,4 +1,4 @@
-using System.Runtime.Versioning;
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 
 namespace Infra.Tests.Automation;
@@ -7,66 +7,73 @@ namespace Infra.Tests.Automation;
 [CollectionDefinition("PATH", DisableParallelization = true)]
 public sealed class PathCollection;
 
-/// <summary>A <c>pulumi</c> for the PATH that writes down how it is called, and answers with a script for each command.</summary>
-[UnsupportedOSPlatform("windows")]
+/// <summary>A <c>pulumi</c> for the PATH that writes down how it is called, and has an answer for each command.</summary>
 internal sealed class FakePulumi : IDisposable
 {
     private readonly string? path = Environment.GetEnvironmentVariable("PATH");
+    private readonly ConcurrentDictionary<string, Action<StubCall>> answers = new();
+    private readonly ConcurrentQueue<StubCall> calls = new();
+    private readonly StubProgram program;
 
     public FakePulumi()
     {
         Directory.CreateDirectory(Path.Combine(Root, "infra"));
         // Of an age that takes its event log as a file.
-        Answer("version", "echo v3.200.0");
-        Answer("output", "echo '{}'");
-        Answer("export", "cat \"$here/state.json\"");
-        State = """{"version":3,"deployment":{}}""";
+        Answer("version", call => call.Print("v3.200.0"));
+        Answer("output", call => call.Print("{}"));
+        Answer("export", call => call.Print(State));
         // An import discards the pending operations. Under another name, nothing reads them.
-        Answer("import", """sed 's/"pending_operations"/"discarded"/' "$4" >"$here/state.json" """);
-        Answer("history", "echo '[]'");
+        Answer("import", call => State = File.ReadAllText(call.Arguments[3]).Replace("\"pending_operations\"", "\"discarded\""));
+        Answer("history", call => call.Print("[]"));
         Plan("""{"same":3}""");
-        var script = Path.Combine(Root, "pulumi");
-        File.WriteAllText(script, $$"""
-            #!/bin/bash
-            here='{{Root}}'
-            echo "$*" >>"$here/calls"
-            [[ $1 == version ]] || echo "$PWD ${PULUMI_BACKEND_URL:-} ${PULUMI_DEBUG_COMMANDS:-}" >>"$here/env"
-            log="${*: -1}" name=$1
-            [[ $1 == stack ]] && name=$2
-            [[ ! -f $here/answer-$name ]] || . "$here/answer-$name"
-            """);
-        File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        Environment.SetEnvironmentVariable("PATH", $"{Root}:{path}");
+        program = new(Root, "pulumi", Receive);
+        Environment.SetEnvironmentVariable("PATH", $"{Root}{Path.PathSeparator}{path}");
     }
 
-    public string Root { get; } = Directory.CreateTempSubdirectory("quorum-pulumi-").FullName;
+    public string Root { get; } = RealPath.Of(Directory.CreateTempSubdirectory("quorum-pulumi-"));
 
     /// <summary>What an export prints.</summary>
-    public string State
-    {
-        get => File.ReadAllText(Path.Combine(Root, "state.json"));
-        set => File.WriteAllText(Path.Combine(Root, "state.json"), value);
-    }
+    public string State { get; set; } = """{"version":3,"deployment":{}}""";
 
     /// <summary>One line for each call; the event log's path, which is random, is shown as FILE.</summary>
     public IReadOnlyList<string> Calls =>
-        [.. File.ReadAllLines(Path.Combine(Root, "calls")).Select(call => Regex.Replace(call, @"--event-log \S+", "--event-log FILE"))];
+        [.. calls.Select(call => Regex.Replace(string.Join(' ', call.Arguments), "--event-log .+", "--event-log FILE"))];
 
-    public IEnumerable<string> Surroundings => File.ReadAllLines(Path.Combine(Root, "env")).Select(line => line.TrimEnd()).Distinct();
+    /// <summary>The calls that work on a stack, with their folders and variables.</summary>
+    public IEnumerable<StubCall> StackCalls => calls.Where(call => call.Arguments[0] != "version");
+
+    public IEnumerable<string> Surroundings => StackCalls.Select(SurroundingsOf).Distinct();
 
     public bool Called(string command) => Calls.Any(call => call.StartsWith(command, StringComparison.Ordinal));
 
-    /// <param name="body">Bash; <c>$log</c> is the last argument, <c>$here</c> the folder <see cref="Root"/>.</param>
-    public void Answer(string command, string body) => File.WriteAllText(Path.Combine(Root, $"answer-{command}"), body + "\n");
+    /// <param name="answer">Answers can be joined with <c>+</c>.</param>
+    public void Answer(string command, Action<StubCall> answer) => answers[command] = answer;
 
-    /// <summary>Returns a script that answers as the real engine did.</summary>
-    public string Replay(int number)
+    /// <summary>Returns an answer that does nothing after another command has been called.</summary>
+    public Action<StubCall> Until(string command, Action<StubCall> answer) => call =>
     {
-        var file = Path.Combine(Root, $"{number}");
-        File.WriteAllText($"{file}.events", Recorded.Text(number, "events"));
-        File.WriteAllText($"{file}.stderr", Recorded.Text(number, "stderr"));
-        return $"[[ $log != /* ]] || cat '{file}.events' >>\"$log\"; cat '{file}.stderr' >&2; exit {Recorded.Text(number, "exit")}";
+        if (!Called(command)) answer(call);
+    };
+
+    /// <summary>Returns an answer that the real engine gave.</summary>
+    /// <param name="without">A regular expression for events to leave out.</param>
+    public static Action<StubCall> Replay(int number, string? without = null)
+    {
+        var recorded = Recorded.Text(number, "events").Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        var events = recorded.Where(line => without is null || !Regex.IsMatch(line, without));
+        return Log(events) + Fail(int.Parse(Recorded.Text(number, "exit")), Recorded.Text(number, "stderr"));
     }
+
+    public static Action<StubCall> Fail(int exitCode, string error = "") => call => call.Fail(exitCode, error);
+
+    /// <summary>Returns an answer that appends to the call's event log, if it has one.</summary>
+    public static Action<StubCall> Log(params IEnumerable<string> events) => call =>
+    {
+        if (call.Arguments is not [.., "--event-log", var file]) return;
+
+        using var log = new StreamWriter(new FileStream(file, FileMode.Append, FileAccess.Write, FileShare.ReadWrite));
+        foreach (var line in events) log.Write(line + "\n");
+    };
 
     /// <summary>What preview and up do: <c>operation type name</c> for each step.</summary>
     public void Plan(string changes, params string[] steps)
@@ -74,15 +81,11 @@ internal sealed class FakePulumi : IDisposable
         foreach (var command in new[] { "preview", "up" }) Answer(command, Events(changes, steps));
     }
 
-    public static string Events(string changes, params string[] steps)
+    public static Action<StubCall> Events(string changes, params string[] steps)
     {
         var events = steps.Select(step => step.Split(' ')).Select(step =>
             $$$"""{"resourcePreEvent":{"metadata":{"op":"{{{step[0]}}}","urn":"{{{Urn(step[1], step[2])}}}","type":"{{{step[1]}}}","provider":""} } }""");
-        return $$"""
-            cat >>"$log" <<'EVENTS'
-            {{string.Join('\n', events.Append($$"""{"summaryEvent":{"resourceChanges":{{changes}} } }"""))}}
-            EVENTS
-            """;
+        return Log(events.Append($$"""{"summaryEvent":{"resourceChanges":{{changes}} } }"""));
     }
 
     public static string Urn(string type, string name) => $"urn:pulumi:prod::quorum::{type}::{name}";
@@ -90,6 +93,21 @@ internal sealed class FakePulumi : IDisposable
     public void Dispose()
     {
         Environment.SetEnvironmentVariable("PATH", path);
+        program.Dispose();
         Directory.Delete(Root, recursive: true);
+    }
+
+    private static string SurroundingsOf(StubCall call)
+    {
+        var backend = call.Variables.GetValueOrDefault("PULUMI_BACKEND_URL");
+        var debugCommands = call.Variables.GetValueOrDefault("PULUMI_DEBUG_COMMANDS");
+        return $"{call.Folder} {backend} {debugCommands}".TrimEnd();
+    }
+
+    private void Receive(StubCall call)
+    {
+        calls.Enqueue(call);
+        var command = call.Arguments is ["stack", var name, ..] ? name : call.Arguments[0];
+        answers.GetValueOrDefault(command)?.Invoke(call);
     }
 }

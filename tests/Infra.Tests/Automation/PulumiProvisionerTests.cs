@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Runtime.Versioning;
 using Quorum.Clients.Local;
 using Quorum.Foundation;
 using Quorum.Provisioning;
@@ -10,7 +9,6 @@ using Quorum.Stack;
 namespace Infra.Tests.Automation;
 
 /// <summary>What the pipeline says to the Pulumi CLI, and what it makes of the answers.</summary>
-[UnsupportedOSPlatform("windows")]
 public sealed class PulumiProvisionerTests : PulumiTest
 {
     private const string Volume = "aws:ebs/volume:Volume es-a1-data", Vpc = "aws:ec2/vpc:Vpc vpc";
@@ -43,7 +41,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
             history,
             "stack export --stack prod --show-secrets --non-interactive",
         ], pulumi.Calls);
-        var place = $"{pulumi.Root}/infra file:///state";
+        var place = $"{Path.Combine(pulumi.Root, "infra")} file:///state";
         Assert.Equal([place, $"{place} true"], pulumi.Surroundings.Order(StringComparer.Ordinal));
         Assert.Contains(progress, item => item is { Item: "private-a", State: "create" });
     }
@@ -51,7 +49,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Fact]
     public async Task RunAsync_NeitherBackendNorLogin_SaysWhichSecretOrOption()
     {
-        pulumi.Answer("select", "echo 'error: PULUMI_ACCESS_TOKEN must be set for login' >&2; exit 255");
+        pulumi.Answer("select", FakePulumi.Fail(255, "error: PULUMI_ACCESS_TOKEN must be set for login"));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
         Assert.Contains("stateBackend", error.Message, StringComparison.Ordinal);
         Assert.Contains("the secret PULUMI_ACCESS_TOKEN", error.WayOut, StringComparison.Ordinal);
@@ -60,7 +58,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Fact]
     public async Task PreviewAsync_NoStackYet_TellsTheWholeGraphAndMakesNone()
     {
-        pulumi.Answer("select", "echo \"error: no stack named 'prod' found\" >&2; exit 6");
+        pulumi.Answer("select", FakePulumi.Fail(6, "error: no stack named 'prod' found"));
         var changes = await PreviewAsync();
         Assert.Contains(changes, change => change.Type == "aws:ec2/vpc:Vpc");
         Assert.All(changes, change => Assert.Equal("create", change.Change));
@@ -75,7 +73,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     {
         var file = Path.Combine(pulumi.Root, "infra", "Pulumi.prod.yaml");
         if (before is not null) await File.WriteAllTextAsync(file, before);
-        pulumi.Answer("config", $"echo 'config: another' >'{file}'");
+        pulumi.Answer("config", _ => File.WriteAllText(file, "config: another"));
         pulumi.Plan("""{"update":1}""", $"update {Vpc}");
         Assert.Equal([$"update {Vpc}"], (await PreviewAsync()).Select(change => $"{change.Change} {change.Type} {change.Name}"));
         Assert.True(pulumi.Called("config set-all"));
@@ -114,12 +112,11 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [InlineData("replace")]
     public async Task RunAsync_PlanDestroysAVolume_IsStoppedByTheGuardAndGoesOnWhenNamed(string operation)
     {
-        pulumi.Answer("state", "touch \"$here/unprotected\"");
         pulumi.Plan($$"""{"{{operation}}":1}""", $"{operation} {Volume}");
         var urn = FakePulumi.Urn("aws:ebs/volume:Volume", "es-a1-data");
         var refusal = $$"""{"diagnosticEvent":{"urn":"{{urn}}","severity":"error","message":"it is marked for protection"} }""";
-        pulumi.Answer("preview", $"{FakePulumi.Events($$"""{"{{operation}}":1}""", $"{operation} {Volume}")}\n"
-            + $"[[ -e $here/unprotected ]] || {{ echo '{refusal}' >>\"$log\"; exit 1; }}");
+        var steps = FakePulumi.Events($$"""{"{{operation}}":1}""", $"{operation} {Volume}");
+        pulumi.Answer("preview", steps + pulumi.Until("state", FakePulumi.Log(refusal) + FakePulumi.Fail(1)));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
         Assert.Contains("es-a1-data: the slot's data would be lost", error.Message, StringComparison.Ordinal);
         Assert.Contains("--allow es-a1-data", error.WayOut, StringComparison.Ordinal);
@@ -145,8 +142,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     public async Task Command_LockedByADeadRunOfOurOwn_BreaksTheLockAndGoesOn(string command, bool holdsClusterLock)
     {
         foreach (var locking in (string[])["refresh", "up", "state", "destroy"])
-            pulumi.Answer(locking, $"if [[ ! -e $here/cancelled ]]; then\n{Locked(DeadRun)}\nfi");
-        pulumi.Answer("cancel", "touch \"$here/cancelled\"");
+            pulumi.Answer(locking, pulumi.Until("cancel", Locked(DeadRun)));
         HoldsClusterLock = holdsClusterLock;
         await NoteKilledRunAsync(holdsClusterLock ? "another machine" : Processes.Place);
         await (command == "destroy" ? DestroyAsync() : (Task)RunAsync());
@@ -207,50 +203,52 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [InlineData("up")]
     public async Task RunAsync_CancelledWhileUpdating_InterruptsTheEngineAndRemovesNoLock(string command)
     {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no signal that interrupts a single process.");
         using var probe = Process.Start("sh", ["-c", "kill -INT $$"]);
         await probe.WaitForExitAsync();
         Assert.SkipWhen(probe.ExitCode == 0, "This run ignores SIGINT, and so do the scripts that it starts.");
         pulumi.Plan("""{"create":1}""", $"create {Vpc}");
         if (command == "refresh") await NoteKilledRunAsync(Processes.Place);
-        pulumi.Answer(command, $$"""
-            trap 'echo INT >>"$here/told"' INT
-            {{FakePulumi.Events("{}", $"create {Vpc}")}}
-            while [[ ! -e $here/told && $SECONDS -lt 120 ]]; do sleep 0.05; done
-            echo finished >>"$here/told"
-            echo 'error: update canceled' >&2
-            exit 8
-            """);
-        pulumi.Answer("cancel", "echo 'all locks removed' >>\"$here/told\"");
+        var interrupts = 0;
+        pulumi.Answer(command, call =>
+        {
+            Assert.Equal(0, call.CountInterrupts());
+            FakePulumi.Events("{}", $"create {Vpc}")(call);
+            SpinWait.SpinUntil(() => call.CountInterrupts() > 0, TimeSpan.FromMinutes(2));
+            call.Fail(8, "error: update canceled");
+            // A process that was killed cannot answer this.
+            interrupts = call.CountInterrupts();
+        });
         using var source = new CancellationTokenSource();
         // Seen only while the update runs.
         var cancel = new SynchronousProgress<StageProgress>(item => { if (item.Item == "vpc") source.Cancel(); });
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Stage.RunAsync(Settings, cancel, source.Token));
-        Assert.Equal(["INT", "finished"], await File.ReadAllLinesAsync(Path.Combine(pulumi.Root, "told")));
+        Assert.Equal(1, interrupts);
+        Assert.False(pulumi.Called("cancel"));
     }
 
     [Fact]
     public async Task DestroyAsync_CliWithoutExclude_IsRefusedBeforeAnyChangeWhileProvisioningWorks()
     {
-        pulumi.Answer("version", "echo v3.157.0");
+        pulumi.Answer("version", call => call.Print("v3.157.0"));
         await RunAsync();
         Assert.Contains("3.158", (await Assert.ThrowsAnyAsync<StageException>(() => DestroyAsync())).Message, StringComparison.Ordinal);
         Assert.False(pulumi.Called("state") || pulumi.Called("destroy"));
-        pulumi.Answer("version", "echo v3.158.0");
+        pulumi.Answer("version", call => call.Print("v3.158.0"));
         await DestroyAsync();
     }
 
     [Fact]
     public async Task DestroyAsync_InAFreshClone_ConfiguresTheStackFirst()
     {
-        pulumi.Answer("config", "touch \"$here/configured\"");
-        pulumi.Answer("destroy", "[[ -e $here/configured ]] || { echo 'error: missing configuration values' >&2; exit 255; }");
+        pulumi.Answer("destroy", pulumi.Until("config", FakePulumi.Fail(255, "error: missing configuration values")));
         Assert.Equal(StageResult.Changed, (await DestroyAsync()).Result);
     }
 
     [Fact]
     public async Task RunAsync_CliThatIsTooOld_ChangesNothing()
     {
-        pulumi.Answer("version", "echo v3.100.0");
+        pulumi.Answer("version", call => call.Print("v3.100.0"));
         Assert.Contains("3.150", (await Assert.ThrowsAnyAsync<StageException>(() => RunAsync())).Message, StringComparison.Ordinal);
         Assert.False(pulumi.Called("config") || pulumi.Called("preview"));
     }
@@ -271,7 +269,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [InlineData("failed to download plugin: aws-7.48.0", "HTTPS_PROXY")]
     public async Task RunAsync_WithoutAPassphraseOrTheProvider_SaysHowToGetIt(string said, string remedy)
     {
-        pulumi.Answer("preview", $"echo 'error: {said}' >&2; exit 255");
+        pulumi.Answer("preview", FakePulumi.Fail(255, $"error: {said}"));
 
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync());
 
@@ -301,9 +299,9 @@ public sealed class PulumiProvisionerTests : PulumiTest
     // Pulumi writes the whole host name. The process id is above the largest there can be.
     private static string DeadRun => $"{Environment.UserName}@{Dns.GetHostName()} (pid 99999999)";
 
-    private static string Locked(params string[] owners) => $"""
-        echo 'error: the stack is currently locked by {owners.Length} lock(s).' >&2
-        printf '  s3://state/.pulumi/locks/1.json: created by %s at 2026-11-20T10:00:00Z\n' '{string.Join("' '", owners)}' >&2
-        exit 1
-        """;
+    private static Action<StubCall> Locked(params string[] owners) => call =>
+    {
+        call.Fail(1, $"error: the stack is currently locked by {owners.Length} lock(s).");
+        foreach (var owner in owners) call.PrintError($"  s3://state/.pulumi/locks/1.json: created by {owner} at 2026-11-20T10:00:00Z");
+    };
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Runtime.Versioning;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Amazon.ECS;
@@ -19,7 +18,6 @@ namespace Infra.Tests.Automation;
 /// Base class for tests that run the stages against a fake Pulumi CLI and a fake AWS account. The initial state was recorded from a real
 /// stack after its first update.
 /// </summary>
-[UnsupportedOSPlatform("windows")]
 [Collection("PATH")]
 public abstract class PulumiTest : IDisposable
 {

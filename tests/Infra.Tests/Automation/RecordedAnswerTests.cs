@@ -1,6 +1,6 @@
-using System.Runtime.Versioning;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Foundation;
@@ -15,7 +15,6 @@ using Quorum.Tests.Clients.Access;
 namespace Infra.Tests.Automation;
 
 /// <summary>Tests how the stages handle responses recorded from the real Pulumi engine.</summary>
-[UnsupportedOSPlatform("windows")]
 public sealed class RecordedAnswerTests : PulumiTest
 {
     private IEnumerable<string> EngineRuns => pulumi.Calls.Where(call => call.Contains("--exec-kind")).Select(call => call.Split(' ')[0]);
@@ -23,7 +22,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Fact]
     public async Task Run_Unchanged_RunsTheEngineOnceAndWritesNoState()
     {
-        pulumi.Answer("preview", pulumi.Replay(10));
+        pulumi.Answer("preview", FakePulumi.Replay(10));
         Assert.Equal(StageResult.Unchanged, (await RunAsync()).Outcome.Result);
         Assert.Equal(
             ["version", "stack select", "stack export", "config set-all", "preview --refresh"],
@@ -35,7 +34,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     [InlineData("pulumi:pulumi:Stack")]
     public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string without)
     {
-        pulumi.Answer("preview", pulumi.Replay(20).Replace("|| cat ", $"|| grep -v '\"urn\":\"[^\"]*{without}' "));
+        pulumi.Answer("preview", FakePulumi.Replay(20, without: $"\"urn\":\"[^\"]*{without}"));
         Assert.Equal("stack prod: outputs updated", (await RunAsync()).Outcome.Summary);
         Assert.Equal(["preview", "up"], EngineRuns);
     }
@@ -47,7 +46,8 @@ public sealed class RecordedAnswerTests : PulumiTest
     public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string said)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
-        pulumi.Answer(command, $"seq 300; {pulumi.Replay(answer)}");
+        Action<StubCall> longOutput = call => call.Print(string.Join('\n', Enumerable.Range(1, 300)));
+        pulumi.Answer(command, longOutput + FakePulumi.Replay(answer));
         var error = await Assert.ThrowsAsync<StackException>(() => command == "up" ? RunAsync() : DestroyAsync());
         Assert.Matches($"^Pulumi could not {said}$", error.Message);
         Assert.Contains("\n299\n300\n", File.ReadAllText(Path.Combine(pulumi.Root, error.WayOut.Split(' ')[^1])));
@@ -56,13 +56,13 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Fact]
     public async Task Preview_ThatMeetsProtection_PassesOnlyIfAllIsNamed()
     {
-        pulumi.Answer("preview", pulumi.Replay(11));
+        pulumi.Answer("preview", FakePulumi.Replay(11));
         var error = await Assert.ThrowsAsync<StageException>(() => PreviewAsync("allow=es-a1-data+es-b1-data"));
         Assert.Contains("es-c1-data: the slot's data would be lost", error.Message);
         Assert.Equal(3, (await PreviewAsync("allow=es-a1-data+es-b1-data+es-c1-data")).Count(change => change.Change == "replace"));
         Assert.False(pulumi.Called("state"));
 
-        pulumi.Answer("preview", pulumi.Replay(12));
+        pulumi.Answer("preview", FakePulumi.Replay(12));
         var all = StateOf(9).Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name);
         Assert.Contains(await PreviewAsync($"allow={string.Join('+', all)}"), change => change is { Change: "delete", Name: "es-a1-data" });
     }
@@ -71,9 +71,8 @@ public sealed class RecordedAnswerTests : PulumiTest
     public async Task Run_AfterAKilledUpdate_ReproducesTheRecordedRepair()
     {
         pulumi.State = Recorded.Text(1, "state");
-        pulumi.Answer("refresh", $"[[ -e $here/cancelled ]] || {{ {pulumi.Replay(2)} }}");
-        pulumi.Answer("cancel", "touch \"$here/cancelled\"");
-        pulumi.Answer("preview", "exit 1");
+        pulumi.Answer("refresh", pulumi.Until("cancel", FakePulumi.Replay(2)));
+        pulumi.Answer("preview", FakePulumi.Fail(1));
         var began = new DateTimeOffset(2026, 12, 27, 22, 11, 38, TimeSpan.Zero);
         await RecordAsync(new(null, [new(new("root", "vm", 1, began), "another machine", true, began.AddMinutes(1))]));
         Wire = AccountAfterTheKill;
@@ -93,7 +92,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Fact]
     public async Task Preview_OfADeletedVolume_NamesItsLossAndNoDrift()
     {
-        pulumi.Answer("preview", pulumi.Replay(21));
+        pulumi.Answer("preview", FakePulumi.Replay(21));
 
         var plan = await Stage.PlanAsync(Settings, Progress, default);
 
@@ -117,9 +116,14 @@ public sealed class RecordedAnswerTests : PulumiTest
         export["deployment"]!["resources"]!.AsArray().RemoveAll(each => $"{each!["urn"]}".EndsWith("::smoke-document"));
         pulumi.State = export.ToJsonString();
         pulumi.Plan("{}", "create aws:ssm/document:Document smoke-document");
-        pulumi.Answer("up", $"[[ -e $here/failed ]] || {{ touch \"$here/failed\"; {pulumi.Replay(22)} }}");
-        var found = $$$"""&,"outputs":{"tags":{"quorum:cluster":"{{{owner}}}"}}""";
-        pulumi.Answer("refresh", $"""sed -i 's/"id":"quorum-staging-smoke"/{found}/' "$here/state.json" """);
+        var updates = 0;
+        pulumi.Answer("up", call =>
+        {
+            if (++updates == 1) FakePulumi.Replay(22)(call);
+        });
+        const string id = "\"id\":\"quorum-staging-smoke\"";
+        var found = $$$"""{{{id}}},"outputs":{"tags":{"quorum:cluster":"{{{owner}}}"}}""";
+        pulumi.Answer("refresh", _ => pulumi.State = new Regex(id).Replace(pulumi.State, found, count: 1));
 
         var failure = await Record.ExceptionAsync(() => RunAsync());
 
@@ -133,7 +137,7 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Fact]
     public async Task Preview_AfterARefreshThatOnlyFillsInValues_FindsNoDrift()
     {
-        pulumi.Answer("preview", pulumi.Replay(10));
+        pulumi.Answer("preview", FakePulumi.Replay(10));
         Assert.Empty((await Stage.PlanAsync(Settings, Progress, default)).Drifted);
     }
 
@@ -146,7 +150,7 @@ public sealed class RecordedAnswerTests : PulumiTest
         const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
         var metadata = new { op = "refresh", urn = FakePulumi.Urn(type, "red"), type, old = With(before), @new = With(after) };
         var refresh = JsonSerializer.Serialize(new { resOutputsEvent = new { metadata } });
-        pulumi.Answer("preview", $"echo '{refresh}' >>\"$log\"\n{FakePulumi.Events("{}", $"update {type} red")}");
+        pulumi.Answer("preview", FakePulumi.Log(refresh) + FakePulumi.Events("{}", $"update {type} red"));
 
         await PreviewAsync();
 

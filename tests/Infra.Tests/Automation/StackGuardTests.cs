@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Settings;
@@ -8,7 +7,6 @@ using static Infra.Tests.Automation.Recorded;
 namespace Infra.Tests.Automation;
 
 /// <summary>Tests that Quorum refuses the wrong stack for a cluster. The fake stack exports use the format of Pulumi 3.259.</summary>
-[UnsupportedOSPlatform("windows")]
 public sealed class StackGuardTests : PulumiTest
 {
     [Theory]
@@ -51,8 +49,8 @@ public sealed class StackGuardTests : PulumiTest
     {
         Answer(stack);
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
-        pulumi.Answer("refresh", "exit 1");
-        pulumi.Answer("up", "exit 1");
+        pulumi.Answer("refresh", FakePulumi.Fail(1));
+        pulumi.Answer("up", FakePulumi.Fail(1));
         var error = await Assert.ThrowsAnyAsync<StageException>(() => With(inEcs).RunAsync(Settings, Progress, default));
         Assert.Matches("^Pulumi could not (update|refresh) the stack", error.Message);
     }
@@ -71,7 +69,11 @@ public sealed class StackGuardTests : PulumiTest
     [Fact]
     public async Task Open_ExportFailsHalfway_ShowsNothingOfIt()
     {
-        pulumi.Answer("export", "echo 'a password'; echo 'error: cut off' >&2; exit 1");
+        pulumi.Answer("export", call =>
+        {
+            call.Print("a password");
+            call.Fail(1, "error: cut off");
+        });
         var error = await Assert.ThrowsAnyAsync<StageException>(() => With("nothing").FindOutputsAsync(Settings, default));
         Assert.Equal(("Pulumi could not read the stack prod: error: cut off", null), (error.Message, error.InnerException));
     }
@@ -94,7 +96,7 @@ public sealed class StackGuardTests : PulumiTest
 
     private void Answer(string stack)
     {
-        if (stack == "missing") pulumi.Answer("select", "echo \"error: no stack named 'prod' found\" >&2; exit 6");
+        if (stack == "missing") pulumi.Answer("select", FakePulumi.Fail(6, "error: no stack named 'prod' found"));
         const string provider = $$"""
             { "urn": "aws", "id": "1", "inputs": { "allowedAccountIds": "[\"{{Account}}\"]", "region": "{{Region}}" } }
             """;
@@ -110,7 +112,7 @@ public sealed class StackGuardTests : PulumiTest
         };
         var pending = stack == "killed" ? $$"""{ "resource": {{Resource("ecs/cluster:Cluster", "")}} }""" : "";
         var deployment = $$"""{ "resources": [{{string.Join(',', resources)}}], "pending_operations": [{{pending}}] }""";
-        pulumi.Answer("export", $$"""echo '{ "version": 3, "deployment": {{deployment}} }'""");
+        pulumi.Answer("export", call => call.Print($$"""{ "version": 3, "deployment": {{deployment}} }"""));
     }
 
     private static string Resource(string type, string arn) => $$"""

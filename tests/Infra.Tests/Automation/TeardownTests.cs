@@ -1,11 +1,9 @@
-using System.Runtime.Versioning;
 using Quorum.Foundation;
 using Quorum.Stack;
 
 namespace Infra.Tests.Automation;
 
 /// <summary>Tests running Destroy again after an earlier Destroy.</summary>
-[UnsupportedOSPlatform("windows")]
 public sealed class TeardownTests : PulumiTest
 {
     [Fact]

@@ -1,10 +1,8 @@
-using System.Runtime.Versioning;
 using System.Text.Json;
 using Infra.Tests.Automation;
 
 namespace Infra.Tests.Company;
 
-[UnsupportedOSPlatform("windows")]
 public sealed class ForeignTagTests : PulumiTest
 {
     [Fact]
@@ -25,11 +23,12 @@ public sealed class ForeignTagTests : PulumiTest
         const string type = "aws:iam/role:Role";
         var old = new { inputs = new { }, outputs = new { tags = new { Name = "ours", CreatedBy = "a robot" } } };
         var step = new { resourcePreEvent = new { metadata = new { op = "update", urn = FakePulumi.Urn(type, "role-task"), type, old } } };
-        var onlyAnOutput = pulumi.Replay(20);
-        pulumi.Answer("preview", $"""
-            if [[ $2 == --refresh ]]; then echo '{JsonSerializer.Serialize(step)}' >>"$log"; fi
-            {onlyAnOutput}
-            """);
+        var onlyAnOutput = FakePulumi.Replay(20);
+        pulumi.Answer("preview", call =>
+        {
+            if (call.Arguments[1] == "--refresh") FakePulumi.Log(JsonSerializer.Serialize(step))(call);
+            onlyAnOutput(call);
+        });
 
         await RunAsync(Settings with { Provision = new() { AsDeployRole = true } });
 

@@ -1,3 +1,5 @@
+using System.Formats.Tar;
+using System.IO.Compression;
 using Quorum.Foundation;
 using Quorum.Images;
 
@@ -8,29 +10,42 @@ public sealed class BuildKitTests : IDisposable
 {
     private const string Containerd = """["driver-type","io.containerd.snapshotter.v1"]""", Classic = """["Backing Filesystem","extfs"]""";
 
-    private const string Builds = """
-        tar -tzf - >files
-        printf '%s\n' '#2 CACHED' '#4 [1/2] FROM base' '#4 ...' '#4 [1/2] FROM base' '#5 [stage-1 2/2] COPY a /a' '#5 CACHED' \
-          '#7 naming to docker.io/q/es:t done' >&2
+    private const string Steps = """
+        #2 CACHED
+        #4 [1/2] FROM base
+        #4 ...
+        #4 [1/2] FROM base
+        #5 [stage-1 2/2] COPY a /a
+        #5 CACHED
+        #7 naming to docker.io/q/es:t done
         """;
 
     private readonly TempFolder folder = new();
+    private readonly List<string> files = [];
+    private StubProgram? docker;
+    private string? arguments;
 
-    public void Dispose() => folder.Dispose();
-
-    private void Install(string build = Builds, string version = "true", string inspect = "true")
+    public void Dispose()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the fake docker command is a shell script");
-        var script = $"""
-            #!/bin/sh
-            cd "$(dirname "$0")"
-            case "$2" in
-              version) {version} ;;
-              imagetools) {inspect} ;;
-              *) echo "$@" >arguments; {build} ;;
-            esac
-            """;
-        folder.Write("docker", script, executable: true);
+        docker?.Dispose();
+        folder.Dispose();
+    }
+
+    private void Install(string? failure = null, bool hasBuildx = true, string baseArchitecture = "") =>
+        docker = new(folder.Path, "docker", call =>
+        {
+            if (call.Arguments[1] == "version") call.ExitCode = hasBuildx ? 0 : 1;
+            else if (call.Arguments[1] == "imagetools") call.Print(baseArchitecture);
+            else if (failure is not null) call.Fail(1, failure);
+            else AnswerBuild(call);
+        });
+
+    private void AnswerBuild(StubCall call)
+    {
+        arguments = string.Join(' ', call.Arguments);
+        using var context = new TarReader(new GZipStream(new MemoryStream(call.ReadInput()), CompressionMode.Decompress));
+        while (context.GetNextEntry() is { } entry) files.Add(entry.Name);
+        call.PrintError(Steps);
     }
 
     private async Task<IReadOnlyList<BuildStep>> BuildAsync(string store = Containerd, string architecture = "arm64")
@@ -59,9 +74,9 @@ public sealed class BuildKitTests : IDisposable
 
         Assert.Equal([new(1, 2, "FROM base", false), new(2, 2, "COPY a /a", true)], await BuildAsync());
         Assert.EndsWith(
-            "--provenance=false --progress=plain --platform=linux/arm64 --tag=q/es:t --build-arg=BASE_IMAGE=base --label=a=b -\n",
-            File.ReadAllText(folder["arguments"]));
-        Assert.Contains("Dockerfile", File.ReadAllLines(folder["files"]));
+            "--provenance=false --progress=plain --platform=linux/arm64 --tag=q/es:t --build-arg=BASE_IMAGE=base --label=a=b -",
+            arguments);
+        Assert.Contains("Dockerfile", files);
     }
 
     [Theory]
@@ -75,7 +90,7 @@ public sealed class BuildKitTests : IDisposable
     [InlineData(false)]
     public async Task Build_WithoutBuildx_IsRefusedWithTheNextStep(bool hasDocker)
     {
-        if (hasDocker) Install(version: "exit 1");
+        if (hasDocker) Install(hasBuildx: false);
 
         Assert.Contains("Install Docker's buildx plugin", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).WayOut);
     }
@@ -83,16 +98,16 @@ public sealed class BuildKitTests : IDisposable
     [Fact]
     public async Task Build_BaseForAnotherProcessorOnly_IsRefusedBeforeItBuilds()
     {
-        Install(inspect: "echo amd64");
+        Install(baseArchitecture: "amd64");
 
         Assert.Contains("only for linux/amd64", (await Assert.ThrowsAsync<StageException>(() => BuildAsync())).Message);
-        Assert.False(File.Exists(folder["arguments"]));
+        Assert.Null(arguments);
     }
 
     [Fact]
     public async Task Build_RunWithoutEmulation_NamesTheStepAndTheNextStep()
     {
-        Install(@"printf '%s\n' '#5 [2/2] RUN make' '#5 0.2 exec /bin/sh: exec format error' 'ERROR: failed to solve' >&2; exit 1");
+        Install(failure: "#5 [2/2] RUN make\n#5 0.2 exec /bin/sh: exec format error\nERROR: failed to solve");
 
         var error = await Assert.ThrowsAsync<StageException>(() => BuildAsync());
 

@@ -1,5 +1,4 @@
 using System.IO.Enumeration;
-using System.Runtime.Versioning;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Foundation;
@@ -11,7 +10,6 @@ using Quorum.Stories.Stack;
 namespace Quorum.Stories.Destroying;
 
 /// <summary>Two clusters share an account, a repository and a backup bucket. Each is torn down by the printed commands.</summary>
-[UnsupportedOSPlatform("windows")]
 [FromNothing]
 [Trait("Weight", "24")]
 [NeedsProcess("Pulumi's CLI", Tier.Scheduled)]

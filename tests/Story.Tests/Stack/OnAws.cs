@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using Infra.Tests.Automation;
 using Quorum.Aws;
@@ -9,7 +8,6 @@ namespace Quorum.Stories.Stack;
 /// Makes Quorum treat the embedded AWS as a real account, with a fake Pulumi CLI on the PATH. This changes the test process's environment
 /// variables.
 /// </summary>
-[UnsupportedOSPlatform("windows")]
 internal sealed class OnAws : IDisposable
 {
     public const string Backend = "secretsProvider=awskms://alias/state;stateBackend=s3://state";
@@ -38,8 +36,9 @@ internal sealed class OnAws : IDisposable
     public void UseTheDouble()
     {
         var program = Path.Combine(ProcessRun.Repository, "tests/Shared/PulumiDouble/bin/Debug/net10.0/PulumiDouble.dll");
+        var keyFile = _lab.Settings.LocalKeyFile;
         foreach (var command in "select init config preview up refresh cancel destroy state import export".Split(' '))
-            Pulumi.Answer(command, $"exec dotnet '{program}' \"$here\" '{_lab.Settings.LocalKeyFile}' \"$@\"");
+            Pulumi.Answer(command, call => call.Forward("dotnet", [program, Pulumi.Root, keyFile, .. call.Arguments]));
     }
 
     public void Set(string variable, string? value)

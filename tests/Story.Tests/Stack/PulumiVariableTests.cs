@@ -1,8 +1,5 @@
-using System.Runtime.Versioning;
-
 namespace Quorum.Stories.Stack;
 
-[UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
 public sealed class PulumiVariableTests : LabScenario
@@ -17,11 +14,10 @@ public sealed class PulumiVariableTests : LabScenario
         await Lab.MustAsync("LocalUp");
         using var aws = new OnAws(Lab);
         foreach (var name in harmful.Concat(harmless)) aws.Set(name, Value);
-        aws.Pulumi.Answer("export", "compgen -e >\"$here/variables\"; cat \"$here/state.json\"");
 
         var run = await Lab.RunAsync("ProvisionInfra --dry-run");
 
-        var passed = File.ReadAllLines(Path.Combine(aws.Pulumi.Root, "variables"));
+        var passed = aws.Pulumi.StackCalls.Last(call => call.Arguments.Contains("export")).Variables.Keys;
         Assert.Empty(harmful.Intersect(passed));
         Assert.Empty(harmless.Except(passed));
         Assert.All(harmful, name => Assert.Contains($"Warning: {name} is not passed to Pulumi", run.Output));

@@ -1,5 +1,4 @@
 using System.Net.Http.Json;
-using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Quorum.Aws;
 using Quorum.Deploy;
@@ -308,7 +307,6 @@ public sealed class EmbeddedDayTests : StackDays
     }
 }
 
-[UnsupportedOSPlatform("windows")]
 [NeedsProcess("Pulumi's CLI", Tier.Scheduled)]
 public sealed class PulumiDayTests : StackDays
 {

@@ -1,4 +1,3 @@
-using System.Runtime.Versioning;
 using Infra.Tests.Automation;
 using Quorum.Aws;
 using Quorum.Build;
@@ -10,7 +9,6 @@ namespace Quorum.Stories.Stack;
 /// <summary>
 /// A command must refuse a stack that does not belong to the configured cluster. Every build target is tested, with and without --dry-run.
 /// </summary>
-[UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
 public sealed class WrongStackTests : LabScenario

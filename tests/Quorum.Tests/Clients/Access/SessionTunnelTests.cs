@@ -20,28 +20,36 @@ public sealed class SessionTunnelTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("quorum-plugin-").FullName;
     private readonly List<string> _terminated = [];
     private readonly List<AmazonWebServiceRequest> _requests = [];
+    private readonly List<StubProgram> _plugins = [];
+    private StubCall? _session;
 
     [Fact]
     public async Task Tunnel_Opened_TokenIsInTheEnvironmentAndInNoArgument()
     {
-        Assert.Empty(await ChooseAsync(Plugin("echo 'Port 9201 opened for sessionId s-1.'; exec sleep 600")));
+        var plugin = Plugin(call =>
+        {
+            call.Print("Port 9201 opened for sessionId s-1.");
+            call.Hang();
+        });
+
+        Assert.Empty(await ChooseAsync(plugin));
 
         Assert.Equal(2, _requests.Count);
         Assert.Empty(_requests.SelectMany(ApiModel.Of("ssm").Problems));
-        var arguments = File.ReadAllLines(At("arguments"));
+        var arguments = _session!.Arguments;
         Assert.Equal(["AWS_SSM_START_SESSION_RESPONSE", "eu-west-1", "StartSession", ""], arguments[..4]);
         Assert.DoesNotContain(arguments, argument => argument.Contains("planted", StringComparison.Ordinal));
-        Assert.Contains(
-            $$"""AWS_SSM_START_SESSION_RESPONSE={"SessionId":"s-1","TokenValue":"{{Token}}","StreamUrl":"{{Stream}}"}""",
-            File.ReadAllText(At("environment")),
-            StringComparison.Ordinal);
+        Assert.Equal(
+            $$"""{"SessionId":"s-1","TokenValue":"{{Token}}","StreamUrl":"{{Stream}}"}""",
+            _session.Variables["AWS_SSM_START_SESSION_RESPONSE"]);
         Assert.Equal(["s-1"], _terminated);
     }
 
     [Fact]
     public async Task Tunnel_PluginExitsBeforeThePortIsOpen_ReportsWhyWithoutTheTokenAndTerminatesTheSession()
     {
-        var why = Assert.Single(await ChooseAsync(Plugin("echo \"cannot use $AWS_SSM_START_SESSION_RESPONSE\" >&2; exit 4")));
+        var plugin = Plugin(call => call.Fail(4, $"cannot use {call.Variables["AWS_SSM_START_SESSION_RESPONSE"]}"));
+        var why = Assert.Single(await ChooseAsync(plugin));
         Assert.Contains("session-manager-plugin exited with code 4 before its port was open: cannot use", why, StringComparison.Ordinal);
         Assert.DoesNotContain("planted", why, StringComparison.Ordinal);
         Assert.Equal(["s-1"], _terminated);
@@ -57,17 +65,18 @@ public sealed class SessionTunnelTests : IDisposable
                     + "session-manager-plugin (1.2.764.0 or newer) is not installed",
             ],
             await ChooseAsync(null));
-        Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(""), new InvalidDocumentException("none"))));
-        Assert.Contains("not call ssm:StartSession with the SSM document q-tunnel", Assert.Single(await ChooseAsync(Plugin(""), denied)));
-        Assert.False(File.Exists(At("arguments")));
+        Assert.Contains("q-tunnel is missing", Assert.Single(await ChooseAsync(Plugin(), new InvalidDocumentException("none"))));
+        Assert.Contains("not call ssm:StartSession with the SSM document q-tunnel", Assert.Single(await ChooseAsync(Plugin(), denied)));
+        Assert.Null(_session);
     }
 
     [Theory]
-    [InlineData("1.2.764.0", "exec sleep 600", false)]
-    [InlineData("1.2.707.0", "exec sleep 600", true)]
-    [InlineData("1.2.707.0", "exit 1", true)]
-    public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, string does, bool isTooOld)
+    [InlineData("1.2.764.0", true, false)]
+    [InlineData("1.2.707.0", true, true)]
+    [InlineData("1.2.707.0", false, true)]
+    public async Task Tunnel_ThatDoesNotOpen_NamesWhatThePluginNeeds(string version, bool hangs, bool isTooOld)
     {
+        Action<StubCall> does = hangs ? call => call.Hang() : call => call.ExitCode = 1;
         using var tunnels = Tunnels(Plugin(does, version), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
 
         var failure = await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
@@ -82,7 +91,7 @@ public sealed class SessionTunnelTests : IDisposable
     [Fact]
     public async Task Tunnel_ThatDoesNotOpen_DoesNotMarkTheBastionAsDown()
     {
-        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
+        using var tunnels = Tunnels(Plugin(call => call.Hang()), Ssm(null), out var lookup, TimeSpan.FromMilliseconds(100));
 
         await tunnels.ChooseAsync(Node, _ => { }, default);
 
@@ -94,7 +103,7 @@ public sealed class SessionTunnelTests : IDisposable
     [Fact]
     public async Task Tunnel_AfterOneThatDidNotOpen_GoesThroughAnotherZone()
     {
-        using var tunnels = Tunnels(Plugin("exec sleep 600"), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
+        using var tunnels = Tunnels(Plugin(call => call.Hang()), Ssm(null), out _, TimeSpan.FromMilliseconds(100));
 
         await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
         await Assert.ThrowsAsync<NoTunnelException>(() => tunnels.RequireAsync(Node, default));
@@ -110,7 +119,7 @@ public sealed class SessionTunnelTests : IDisposable
     [InlineData("what?", "does not print its version")]
     public async Task Plugin_OfAVersion_IsUsedOnlyWhenItTakesTheTokenFromItsEnvironment(string version, string? why)
     {
-        var refusal = await Plugin("exit 0", version).RefusalAsync(TestContext.Current.CancellationToken);
+        var refusal = await Plugin(version: version).RefusalAsync(TestContext.Current.CancellationToken);
         if (why is null) Assert.Null(refusal);
         else Assert.Contains(why, refusal, StringComparison.Ordinal);
     }
@@ -120,24 +129,34 @@ public sealed class SessionTunnelTests : IDisposable
     {
         Assert.Null(SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{_folder}"));
         Assert.Null(SessionPlugin.Find(null));
-        Assert.Equal(Plugin("exit 0").File, SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{_folder}"));
+        var file = Plugin().File;
+        Assert.Equal(file, SessionPlugin.Find($"{At("nowhere")}{Path.PathSeparator}{Path.GetDirectoryName(file)}"));
     }
 
-    public void Dispose() => Directory.Delete(_folder, recursive: true);
+    public void Dispose()
+    {
+        _plugins.ForEach(plugin => plugin.Dispose());
+        Directory.Delete(_folder, recursive: true);
+    }
 
     private string At(string name) => Path.Combine(_folder, name);
 
-    private SessionPlugin Plugin(string does, string version = "1.2.707.0")
+    private SessionPlugin Plugin(Action<StubCall>? does = null, string version = "1.2.707.0")
     {
-        Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the plugin of this test is a shell script");
-        var file = At("session-manager-plugin");
-        File.WriteAllText(
-            file,
-            $"#!/bin/sh\n[ \"$1\" != --version ] || {{ echo '{version}'; exit 0; }}\nprintf '%s\\n' \"$@\" > {At("arguments")}\nenv > "
-                + $"{At("environment")}\n{does}\n");
-        if (!System.OperatingSystem.IsWindows())
-            File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return new(file, "eu-west-1", "http://127.0.0.1:1");
+        var folder = Directory.CreateDirectory(At($"{_plugins.Count}"));
+        var plugin = new StubProgram(folder.FullName, SessionPlugin.Name, call =>
+        {
+            if (call.Arguments is ["--version"])
+            {
+                call.Print(version);
+                return;
+            }
+
+            _session = call;
+            does?.Invoke(call);
+        });
+        _plugins.Add(plugin);
+        return new(plugin.Executable, "eu-west-1", "http://127.0.0.1:1");
     }
 
     /// <returns>The messages that were printed.</returns>

@@ -1,9 +1,7 @@
-using System.Runtime.Versioning;
 using Quorum.Aws;
 
 namespace Quorum.Stories.Stack.Company;
 
-[UnsupportedOSPlatform("windows")]
 [FromNothing]
 [NeedsProcess("Pulumi's CLI")]
 public sealed class MisfitTests : CompanyScenario
