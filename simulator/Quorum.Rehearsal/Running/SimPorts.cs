@@ -59,7 +59,8 @@ internal sealed class SimEcs(WatchedWorld watched, SimRunner runner, SlotMap? ma
         {
             watched.Checks.Starting(InWorld(slot));
             var deployment = Service(slot)?.Primary;
-            var hasFailures = taskDefinition is null && deployment?.FailedTasks > 0;
+            var keepsItsRevision = taskDefinition is null || taskDefinition == deployment?.Definition.Arn;
+            var hasFailures = keepsItsRevision && deployment?.FailedTasks > 0;
             return Update(slot, new EcsServiceUpdate
             {
                 DesiredCount = 1,

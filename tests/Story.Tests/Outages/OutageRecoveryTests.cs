@@ -39,6 +39,30 @@ public sealed class OutageRecoveryTests : LabScenario
         Assert.Contains("the cluster is missing es-c1, and ECS cannot be queried for the reason", status.Output);
     }
 
+    /// <summary>ECS still lists the failed tasks of an outage, for example after the Docker engine was stopped.</summary>
+    [Theory]
+    [InlineData("es-a1")]
+    [InlineData("es-a1 es-b1 es-c1")]
+    public async Task Deploy_JustAfterTasksCouldNotStart_SucceedsAtTheFirstAttempt(string names)
+    {
+        await Lab.FillAsync("kept", documents: 20, replicas: 1);
+        var slots = Array.ConvertAll(names.Split(' '), name => new StruckSlot(Lab, name));
+        var outage = Outage.Named("out-of-memory");
+        foreach (var slot in slots) slot.Do(outage.Begin);
+        await Lab.UntilAsync(async () => (await Lab.StoppedTasksAsync()).Count >= 3 * slots.Length);
+
+        // The outage ends when the roll stops the failing slot, so that ECS cannot bring the node back before the roll sees it.
+        var deploy = await Lab.RunAsync(["Deploy"], new() { Printed = EndOutage });
+
+        Assert.True(deploy.Succeeded, deploy.Output);
+        Assert.Equal(20, (int)(await Lab.GetAsync("/kept/_count"))["count"]!);
+
+        void EndOutage(string text)
+        {
+            if (text.Contains(": stop es-a1", StringComparison.Ordinal)) slots[0].Do(outage.End);
+        }
+    }
+
     [Fact]
     public async Task Restart_OfOneSlotAndOfAll_RestartsEachOnceAndIsNotUndone()
     {

@@ -121,11 +121,14 @@ public sealed class EcsAdapter(IAmazonECS ecs, string cluster, SlotLogs logs, IC
     }
 
     /// <summary>
-    /// ECS starts no task for a deployment that its circuit breaker has ended. And when the same revision starts on another instance,
-    /// failures on the former one must not count.
+    /// ECS starts no task for a deployment that its circuit breaker has ended. And when the same revision starts again, its earlier
+    /// failures must not count, because their cause may be gone.
     /// </summary>
-    private static bool NeedsNewDeployment(SlotService seen, string? taskDefinition) =>
-        seen.Rollout == RolloutState.Failed || (taskDefinition is null && seen.FailedTasks > 0);
+    private static bool NeedsNewDeployment(SlotService seen, string? taskDefinition)
+    {
+        var keepsItsRevision = taskDefinition is null || taskDefinition == seen.TaskDefinition;
+        return seen.Rollout == RolloutState.Failed || (keepsItsRevision && seen.FailedTasks > 0);
+    }
 
     private ServiceWrite Written(Service? service, string? taskDefinition, int desired) =>
         new(
