@@ -5,6 +5,7 @@ using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Roll;
 using Quorum.Running;
+using Quorum.Running.Display;
 using Spectre.Console;
 
 namespace Quorum.Hosting;
@@ -65,8 +66,8 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         RunSummary.WriteStage(console, outcome);
     }
 
-    /// <summary>Converts an exception into an error for the user, with a suggested next command and no stack trace.</summary>
-    private static StageException Explain(
+    /// <summary>Converts an exception into an error for the user, with a suggested next command.</summary>
+    private StageException Explain(
         Exception error, Command command, StageContext context, CancellationToken interrupt)
     {
         var holder = context.Lock.LostTo;
@@ -86,7 +87,15 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         if (LostConnection.Explain(error, context.Settings) is StageException known)
             return new(known.Message, known.Remedy, known);
 
-        var verbose = Advice.Again.With("--verbosity", "verbose");
-        return new($"{error.GetType().Name}: {error.Message}", $"for more details, run {verbose}", error);
+        return ExplainUnexpected(error);
+    }
+
+    private StageException ExplainUnexpected(Exception error)
+    {
+        var message = $"{error.GetType().Name}: {error.Message}";
+        if (!ShowsEverything) return new(message, $"for more details, run {Advice.Again.With("--verbosity", "verbose")}", error);
+
+        console.Print(Redaction.Shared.Apply($"{error}"));
+        return new(message, "if the stack trace above does not show the cause, include it in a bug report", error);
     }
 }
