@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the README's first steps as users type them on this operating system: Deploy, Deploy after a change, and LocalDown.
+# Runs the README's first steps as users type them on this operating system: Deploy, Deploy after a change, LocalDown and Test.
 set -euo pipefail
 
 said=$(mktemp)
@@ -17,6 +17,8 @@ expect 'slots started, the cluster is green'
 build Curl /_cat/nodes
 expect es-a1
 
+originals=$(mktemp -d)
+cp images/elasticsearch/config/elasticsearch.yml build/Build.cs "$originals"
 echo 'indices.recovery.max_bytes_per_sec: 60mb' >>images/elasticsearch/config/elasticsearch.yml
 # The build is compiled again while the embedded AWS runs, as after a change to a team's own targets.
 echo '// changed' >>build/Build.cs
@@ -25,3 +27,9 @@ expect '6 slots rolled'
 
 build LocalDown --forget
 expect 'its state and data are deleted'
+
+# The tests expect the files as they were committed.
+cp "$originals/elasticsearch.yml" images/elasticsearch/config/
+cp "$originals/Build.cs" build/
+build Test
+expect '[0-9]+ passed, 0 failed'

@@ -72,7 +72,7 @@ try_kibana() (
 # TLS, a keystore with the bootstrap password, and tools that find the settings of both.
 try_tools() {
   local node
-  node=$(docker ps --format '{{.ID}} {{.Image}}' | awk '/quorum/ { print $1; exit }')
+  node=$(docker ps --quiet --filter "name=ecs-$cluster-es-a1-")
   docker exec "$node" elasticsearch-keystore list | grep -x bootstrap.password
   docker exec "$node" elasticsearch-reset-password --username kibana_system --batch --silent >/dev/null
   if docker exec "$node" sh -c 'tr "\0" "\n" </proc/1/environ' | grep -E '^(ELASTIC_PASSWORD|QUORUM_KEYSTORE_|QUORUM_TLS_KEY)'; then

@@ -7,6 +7,9 @@ on:
 
 permissions: {}
 
+env:
+  TreatWarningsAsErrors: true # MSBuild reads it. Jobs that deploy must not set it
+
 concurrency:
   group: ci-${{ github.workflow }}-${{ github.ref }} # of the caller: only its newest commit goes on to be deployed
   cancel-in-progress: true
@@ -77,7 +80,7 @@ jobs:
           name: containers
           path: artifacts
 
-  # The README's first steps on other desks. Deployments and releases, which call this file, do not wait for them.
+  # The README's two commands on macOS and Windows. Deployments and releases, which call this file, do not wait for them.
   desks:
     if: github.workflow == 'ci'
     strategy:
@@ -85,7 +88,7 @@ jobs:
       matrix:
         system: [macos-15, windows-2025]
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     permissions:
       contents: read # to check the code out
     steps:

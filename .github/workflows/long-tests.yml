@@ -4,7 +4,7 @@ on:
   workflow_call:
     inputs:
       complete:
-        description: Fail if an end-to-end test would be skipped. Some are skipped on GitHub-hosted runners.
+        description: Fail if an end-to-end test is skipped. Tests that need Quorum's test images run only where those exist.
         type: boolean
         default: false
 
@@ -12,6 +12,7 @@ permissions: {}
 
 env:
   QUORUM_SEED: ${{ github.run_id }} # new cases in each run, and the same ones when a job is repeated
+  TreatWarningsAsErrors: true # MSBuild reads it. Jobs that deploy must not set it
 
 jobs:
   samples:
@@ -31,6 +32,25 @@ jobs:
         if: always()
         with:
           name: scheduled-samples
+          path: artifacts
+
+  other-machine:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      contents: read # to check the code out
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          fetch-depth: 0 # the upgrade test starts from the first release
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      - run: .github/scripts/install-test-tools.sh
+      - run: .github/scripts/other-machine.sh
+      - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
+        if: always()
+        with:
+          name: scheduled-other-machine
           path: artifacts
 
   scenarios:
@@ -95,6 +115,7 @@ jobs:
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/pull-official-images.sh
       - run: exec ./build.sh TestContainers --trials scheduled --test-part "$PART/27" --trials-complete "$COMPLETE"
+        shell: sudo --preserve-env --preserve-env=PATH bash -e {0} # some tests mount disks or drop packets
         env:
           PART: ${{ matrix.part }}
           COMPLETE: ${{ inputs.complete }}

@@ -7,6 +7,9 @@ on:
 
 permissions: {}
 
+env:
+  TreatWarningsAsErrors: true # MSBuild reads it. Jobs that deploy must not set it
+
 concurrency:
   group: official-images-${{ github.ref }}
   cancel-in-progress: true

@@ -1,5 +1,5 @@
 # A tag such as v1.2.0 becomes a release, with the packages, and that version's section of CHANGELOG.md as its notes.
-# It waits for every tier of the tests, and for every trial on real nodes.
+# It waits for every tier of the tests, and for every end-to-end test that can run on the runner's images.
 # Where the repository's variable PACKAGE_FEED names a NuGet feed, they go there too, with the secret PACKAGE_FEED_KEY.
 name: release
 on:
@@ -39,6 +39,7 @@ jobs:
       - run: exec ./build.sh Pack --pack-version "$GITHUB_REF_NAME"
         env:
           QUORUM_PACKAGES: real
+          TreatWarningsAsErrors: true
           RestoreAdditionalProjectSources: ${{ github.workspace }}/artifacts/last
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         with:

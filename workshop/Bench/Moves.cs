@@ -7,12 +7,12 @@ namespace Quorum.Bench;
 internal static class Moves
 {
     private const string Point = "Write pause when moving from 7.17 to 3 real nodes", Peer = "snapshot and restore";
-    private const string OldVersion = "7.17.29";
+    private const string OldImage = "quorum.test/elasticsearch:7.17.29";
     private const double AimedShare = 0.2;
 
     public static async Task RunAsync(Measurements bench)
     {
-        if (await bench.Shell.WhyNotAsync("docker", "image", "inspect", OldNode.ImageOf(OldVersion)) is { } missing)
+        if (await bench.Shell.WhyNotAsync("docker", "image", "inspect", OldImage) is { } missing)
         {
             bench.Add(new(Point, "all", "s", []) { Skipped = missing });
             return;
@@ -20,7 +20,7 @@ internal static class Moves
 
         await using var lab = await Lab.OpenAsync(Shape.Deployed, Place.Real);
         await using var old = new OldNode(lab);
-        await old.StartAsync(OldVersion);
+        await old.StartAsync(OldImage);
         using var here = await PlainClient.OpenAsync(lab, 0);
         var move = new TimedMove(lab, old, here);
 

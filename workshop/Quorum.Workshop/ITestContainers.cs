@@ -1,5 +1,6 @@
 using Nuke.Common;
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Settings;
 using Quorum.Workshop.Testing;
 
@@ -20,22 +21,35 @@ public interface ITestContainers : ITest
         .Executes(() => Session.ShowAsync(nameof(TestContainers), async command =>
         {
             var part = Testing.TestPart.Parse(TestPart);
-            var choice = new EndToEndChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated");
+            var choice = new EndToEndChoice(Trials, isSimulated: Session.Settings.LocalRuntime == "simulated")
+            {
+                HasTestImages = await HasTestImagesAsync(command.Cancellation),
+            };
+            if (TrialsComplete) choice.RequireRealNodes();
+
             var rows = new EndToEndRows(new ArtifactStore(Session.Settings.ArtifactsFolder, Redaction.Shared), WorkshopCommands.Say);
             var run = new TestRun(RootDirectory, ".Trials", WorkshopCommands.Say) { AtOnce = 1, Ended = rows.Take };
             choice.SetVariables(run.Variables);
 
             var trials = (await run.ListAsync(command.Cancellation)).FindAll(each => each.Test.Trial is not null);
             choice.RequireKnown([.. trials.Select(each => each.Test.Trial!)]);
-            var asked = part.Of(trials.FindAll(each => choice.Selects(each.Test)), each => each.Test);
-            if (TrialsComplete) choice.RequireNoneLeftOut([.. asked.Select(each => each.Test)]);
+            var selected = trials.FindAll(each => choice.Selects(each.Test));
+            var leftOut = selected.FindAll(each => choice.WhyLeftOut(each.Test) is not null);
+            foreach (var (_, test) in leftOut) Session.PrintLast($"{test.Trial} did not run: {choice.WhyLeftOut(test)}");
 
-            var chosen = asked.FindAll(each => choice.WhyLeftOut(each.Test) is null);
-            rows.Begin([.. trials.Select(each => each.Test)], [.. asked.Select(each => each.Test)], choice);
+            // Only the tests that can run are divided, so that no part is empty.
+            var chosen = part.Of([.. selected.Except(leftOut)], each => each.Test);
+            rows.Begin([.. trials.Select(each => each.Test)], [.. chosen.Concat(leftOut).Select(each => each.Test)], choice);
             var report = await run.RunAsync(chosen, command.Cancellation);
 
             foreach (var line in report.Lines.Prepend(rows.Counts)) Session.PrintLast(line);
             report.RequireSuccess();
             if (TrialsComplete) report.RequireNoneSkipped();
         }));
+
+    private static async Task<bool> HasTestImagesAsync(CancellationToken cancellation)
+    {
+        using var engine = await LocalEngine.FindAsync(cancellation);
+        return engine is not null && await engine.HasAnyBelowAsync(BaseImageSupply.TestRegistry, cancellation);
+    }
 }

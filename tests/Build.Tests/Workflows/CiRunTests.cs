@@ -24,6 +24,7 @@ public sealed class CiRunTests
     [Theory]
     [InlineData("trials-2", Starts, "2 passed, 0 failed")]
     [InlineData("trials-2", "echo 'there is no fixture'; exit 3", "0 passed, 1 failed")]
+    [InlineData("other-machine", "exit 3", "3 passed, 0 failed")]
     [InlineData("tests-1", "exit 3", "2 passed, 0 failed")]
     public async Task ScheduledPart_ThatNeedsRealNodes_IsRedWithoutThem(string part, string engine, string counts) =>
         Assert.EndsWith($"\n{counts}\n", (await RunAsync(Passes, engine, "scheduled", part)).Output, StringComparison.Ordinal);
@@ -81,6 +82,7 @@ public sealed class CiRunTests
         folder.Write(".github/scripts/install-provider.sh", "");
         folder.Write(Analyzers, File.ReadAllText(Path.Combine(ProcessRun.Repository, Analyzers)));
         folder.Write("build.sh", build);
+        folder.Write(".github/scripts/other-machine.sh", "echo '3 passed, 0 failed'");
         folder.Write("tests/containers/with-engine", engine);
         ProcessRun.Must("chmod", "-R", "+x", folder.Path);
 

@@ -9,7 +9,7 @@ public sealed partial class PackageLockTests
     [Fact]
     public async Task Restore_PackageWithAnotherContent_IsRefused()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "The script is for the workflows' runner.");
+        LinuxOnly.ForWorkflows();
         using var folder = new TemporaryFolder();
         foreach (var file in (string[])["Directory.Build.props", "Directory.Packages.props", "global.json"])
             File.Copy(Path.Combine(ProcessRun.Repository, file), folder.At(file));

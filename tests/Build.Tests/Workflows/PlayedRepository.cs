@@ -68,7 +68,8 @@ internal sealed class PlayedRepository : IDisposable
     /// <param name="account">Where the build really runs; null: it has a double, which writes down how it is called.</param>
     public static async Task<PlayedRepository> CreateAsync(AwsAccount? account = null)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows() || ProcessRun.OnPath("git") is null, "The workflows run on Linux, and need git.");
+        LinuxOnly.ForWorkflows();
+        Assert.SkipWhen(ProcessRun.OnPath("git") is null, "git is not on PATH.");
         var shared = (await TestContext.Current.GetFixture<SharedCheckout>())!;
         var repository = new PlayedRepository(await shared.Syntax, account);
         await SharedCheckout.GitAsync(repository.Outside, "clone", "-q", "--bare", "--shared", await shared.Origin, repository.Origin);

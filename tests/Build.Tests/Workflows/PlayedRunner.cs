@@ -77,6 +77,8 @@ internal sealed partial class PlayedRunner(
         // The build then prints each of its steps, so that a cancel can meet any of them.
         if (CancelAt is not null) all["QUORUM_PROGRESS"] = "all";
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
+        // This script would clone the repository and compile it, and a played job compiles nothing.
+        if (command == ".github/scripts/other-machine.sh") command = "exec ./build.sh Test";
         string[] arguments = ["-e", _folder.Write("step.sh", command)];
         var start = ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all);
         Task? cancelling = null;
@@ -149,6 +151,7 @@ internal sealed partial class PlayedRunner(
         Double("bin/sudo", """[ "$1" = apt-get ]""");
         Double("bin/apt-get", """shift 2; for package; do touch "${package}_0.deb"; done""");
         Double("bin/dpkg", "exit 0");
+        Double("bin/npm", "exit 0");
         Double("bin/micromamba", "exit 0");
         Double("bin/python3", $"""
             [ "$1 $2" = '-m venv' ] || exec '{ProcessRun.OnPath("python3")}' "$@"

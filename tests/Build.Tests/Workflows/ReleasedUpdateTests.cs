@@ -34,6 +34,7 @@ public sealed class ReleasedUpdateTests : IDisposable
     [InlineData("7851ba21", "1.2.0")]
     [InlineData("e2a0136c", "1.2.0")]
     [InlineData("24e674f2", "1.3.0")]
+    [InlineData("30a59eb7", "1.4.0")]
     public void Repository_OfARelease_GetsTodaysWorkflowsAndEachStepOnce(string release, string version)
     {
         var update = Unpacked(release);
@@ -46,7 +47,7 @@ public sealed class ReleasedUpdateTests : IDisposable
         Assert.Equal(releases.Where(each => Version.Parse(each) > Version.Parse(version)).Reverse(), ReleasesIn(fromTheFirstCommand));
         var firstSteps = outcome.Next.Except(fromTheFirstCommand).ToList();
         Assert.Equal(Version.Parse(version) < new Version(1, 3), firstSteps.Exists(step => step.Contains("AWSServiceRoleForAutoScaling")));
-        Assert.Contains(firstSteps, step => step.Contains("fallbackInstanceTypes"));
+        Assert.Equal(Version.Parse(version) < new Version(1, 4), firstSteps.Exists(step => step.Contains("fallbackInstanceTypes")));
         Assert.Empty(outcome.Facts);
         Assert.Empty(update.Run(dryRun: false).Next);
     }

@@ -142,7 +142,7 @@ public sealed class ScriptTests
 
     internal static TemporaryFolder Folder()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "The workflows' scripts run on Linux runners only.");
+        LinuxOnly.ForWorkflows();
         var folder = new TemporaryFolder();
         var gh = folder.Write("bin/gh", FakeGh.ReplaceLineEndings("\n"));
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(gh, (UnixFileMode)Convert.ToInt32("755", 8));

@@ -76,7 +76,7 @@ public sealed class TrustScriptTests
 
     private static void Skip()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "The workflows' scripts run on Linux runners only.");
+        LinuxOnly.ForWorkflows();
         foreach (var tool in (string[])["jq", "curl"]) Assert.SkipWhen(ProcessRun.OnPath(tool) == null, $"{tool} is not on PATH.");
     }
 

@@ -30,6 +30,7 @@ public sealed partial class WorkflowTests
         ["check-clusters.yml: issue"] = ["contents: read", "issues: write"],
         ["scheduled.yml: test"] = Read,
         ["long-tests.yml: samples"] = Read,
+        ["long-tests.yml: other-machine"] = Read,
         ["long-tests.yml: scenarios"] = Read,
         ["long-tests.yml: tests"] = Read,
         ["long-tests.yml: trials"] = Read,
@@ -104,6 +105,7 @@ public sealed partial class WorkflowTests
         Assert.Equal($"github.workflow == '{job.File.Root["name"].Text}'", job.Body["if"].Text);
         var first = Regex.Match(File.ReadAllText(Path.Combine(ProcessRun.Repository, "README.md")), @"\./build\.sh (.+)").Groups[1].Value;
         Assert.Equal(2, Files[Assert.Single(job.Runs)].Split('\n').Count(line => line == $"build {first}"));
+        Assert.Contains("build Test", Files[Assert.Single(job.Runs)].Split('\n'));
     }
 
     /// <summary>An AMI that nobody looks after falls behind without a word.</summary>
@@ -296,7 +298,8 @@ public sealed partial class WorkflowTests
     private static Dictionary<string, string> ReadFiles() =>
         Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, ".github"), "*", SearchOption.AllDirectories)
             .ToDictionary(
-                file => Path.GetRelativePath(ProcessRun.Repository, file), file => File.ReadAllText(file).ReplaceLineEndings("\n"));
+                file => Path.GetRelativePath(ProcessRun.Repository, file).Replace('\\', '/'),
+                file => File.ReadAllText(file).ReplaceLineEndings("\n"));
 
     [GeneratedRegex(@"(?m)^\s*(- )?uses:\s*(?<what>.+?)\s*$")]
     private static partial Regex UsesLine();

@@ -90,20 +90,26 @@ public sealed class TestRunTests
     public void Part_ThatDoesNotExist_IsRefused(string text) => Assert.Throws<InputException>(() => TestPart.Parse(text));
 
     [Theory]
-    [InlineData("config-roll", false, true, null)]
-    [InlineData("drill-disk", false, false, null)]
-    [InlineData("drill-disk", false, true, "lack root and the test images for drill-disk")]
-    [InlineData("config-roll", true, false, "would be simulated")]
-    public void EndToEndTests_OfARelease_AreRefusedWhereOneWouldNotRunOnRealNodes(
-        string trial, bool isSimulated, bool isHosted, string? said)
+    [InlineData("drill-disk", false, null)]
+    [InlineData("wipe-slot", false, null)]
+    [InlineData("recorded-voting", true, null)]
+    [InlineData("recorded-voting", false, "it needs Quorum's test images")]
+    public void EndToEndTest_OfARelease_IsLeftOutOnlyIfItNeedsMissingTestImages(string trial, bool hasTestImages, string? why)
     {
         var test = new TestCase("1", "A.B", "A", new() { ["Trial"] = [trial], ["Promise"] = ["it holds"] });
-        var choice = new EndToEndChoice("scheduled", isSimulated) { IsHosted = isHosted };
+        var choice = new EndToEndChoice("scheduled", isSimulated: false) { HasTestImages = hasTestImages };
 
-        var refusal = Record.Exception(() => choice.RequireNoneLeftOut([test]));
+        choice.RequireRealNodes();
 
-        if (said is null) Assert.Null(refusal);
-        else Assert.Contains(said, Assert.IsType<StageException>(refusal).Message);
+        Assert.Equal(why, choice.WhyLeftOut(test));
+    }
+
+    [Fact]
+    public void EndToEndTests_OfAReleaseOnSimulatedNodes_AreRefused()
+    {
+        var choice = new EndToEndChoice("scheduled", isSimulated: true);
+
+        Assert.Contains("would be simulated", Assert.Throws<StageException>(choice.RequireRealNodes).Message);
     }
 
     [Fact]

@@ -83,7 +83,8 @@ internal static class FailureTests
     internal static async Task<RollEndedException> HaltAtABrokenVersionAsync(Lab lab)
     {
         const string broken = TestImages.BrokenVersion, image = TestImages.Broken;
-        await TestImages.MakeBrokenAsync(TestImages.Usual, image, lab.Cancellation);
+        var usual = await TestImages.OfVersionAsync(Lab.UsualVersion, lab.Cancellation);
+        await TestImages.MakeBrokenAsync(usual, image, lab.Cancellation);
         try
         {
             var run = await lab.TryDeployAsync(lab.Settings with { ElasticsearchVersion = broken, BaseImage = image });

@@ -3,6 +3,7 @@ using System.Text;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.Foundation;
+using Quorum.Local;
 using Quorum.Settings;
 
 namespace Quorum.Stories.Real;
@@ -11,8 +12,21 @@ namespace Quorum.Stories.Real;
 internal static class TestImages
 {
     public const string BrokenVersion = "8.19.22";
-    public const string Usual = QuorumSettings.SecureTestImages + Lab.UsualVersion;
     public const string Broken = QuorumSettings.SecureTestImages + BrokenVersion;
+
+    /// <summary>Returns Quorum's test image of a version if the Docker engine has it, and otherwise Elastic's image.</summary>
+    public static async Task<string> OfVersionAsync(string version, CancellationToken cancellation)
+    {
+        string[] names =
+        [
+            QuorumSettings.SecureTestImages + version,
+            QuorumSettings.TestImages + version,
+            $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
+        ];
+        using var engine = await LocalEngine.FindAsync(cancellation) ?? throw new PromiseBrokenException("no Docker engine responds");
+        return await engine.FirstOfAsync(names, cancellation)
+            ?? throw new PromiseBrokenException($"the engine has none of {string.Join(", ", names)}");
+    }
 
     /// <summary>Another image under the last of the wanted names: enough for a version that is refused before it is built on.</summary>
     /// <returns>False when the engine has one of the wanted already.</returns>

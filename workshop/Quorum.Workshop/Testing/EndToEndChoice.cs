@@ -19,19 +19,13 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
         "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
     ];
 
-    /// <summary>
-    /// Name prefixes of the end-to-end tests that need root access or the test images. Jobs on GitHub-hosted runners have neither.
-    /// </summary>
-    private static readonly string[] NeedOwnRunner =
-    [
-        "drill-disk", "drill-cut", "ecs-alone", "day-flood-stage", "laptop", "recorded-",
-        "move-laws-", "move-refusals-", "move-million-", "version-cannot-start", "wipe-slot",
-    ];
+    /// <summary>Name prefixes of the end-to-end tests that cannot use Elastic's images. <c>docs/containers.md</c> says why.</summary>
+    private static readonly string[] NeedTestImages = ["laptop", "recorded-"];
 
     private readonly string[] _names =
         [.. (given ?? "").Split('+', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).SelectMany(Expand).Distinct()];
 
-    public bool IsHosted { get; init; } = Environment.GetEnvironmentVariable("RUNNER_ENVIRONMENT") == "github-hosted";
+    public bool HasTestImages { get; init; }
 
     public bool Selects(TestCase test) =>
         _names is [] || _names.Contains(test.Trial) || _names.Contains(test.Tier.ToLowerInvariant());
@@ -44,22 +38,15 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
         // Only scenarios can run on simulated nodes. They are identified by their Promise trait.
         if (isSimulated && test.Values("Promise") is []) return "it needs real nodes";
 
-        var isBeyondTheRunner = IsHosted && NeedOwnRunner.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
-        return isBeyondTheRunner ? "it needs root or the test images" : null;
+        var needsTestImages = NeedTestImages.Any(start => test.Trial!.StartsWith(start, StringComparison.Ordinal));
+        return needsTestImages && !HasTestImages ? "it needs Quorum's test images" : null;
     }
 
-    /// <exception cref="StageException">A selected test would not run on real nodes.</exception>
-    public void RequireNoneLeftOut(IReadOnlyList<TestCase> asked)
+    /// <exception cref="StageException">The nodes would be simulated.</exception>
+    public void RequireRealNodes()
     {
         if (isSimulated)
             throw new StageException("No end-to-end test ran, because the nodes would be simulated.", "leave --local-runtime out");
-
-        var names = asked.Where(test => WhyLeftOut(test) is not null).Select(test => test.Trial!).ToList();
-        if (names.Count == 0) return;
-
-        throw new StageException(
-            $"No end-to-end test ran, because GitHub-hosted runners lack root and the test images for {Foundation.Words.List(names)}.",
-            "specify a self-hosted runner in the repository variable TRIALS_RUNNER: ./build.sh Docs testing");
     }
 
     /// <summary>

@@ -65,7 +65,7 @@ internal static class MoveTests
         Assert.SkipUnless(lab.IsReal, "simulated nodes cannot read a real node's snapshots");
 
         await using var old = new OldNode(lab) { Prepare = container => AmazonsModule.AddAsync(container, version, lab.At(container)) };
-        await old.StartAsync(version);
+        await old.StartAsync(await TestImages.OfVersionAsync(version, lab.Cancellation));
         using var here = await PlainClient.OpenAsync(lab, 0);
         return await play(old, here);
     }

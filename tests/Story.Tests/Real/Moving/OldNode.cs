@@ -32,9 +32,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
 
     protected override string BucketPath => "/backups";
 
-    public static string ImageOf(string version) => $"quorum.test/elasticsearch:{version}";
-
-    public async Task StartAsync(string version)
+    public async Task StartAsync(string image)
     {
         var bucket = Directory.CreateDirectory(Path.Combine(_lab.Settings.LocalSnapshotFolder, Bucket));
         if (!OperatingSystem.IsWindows()) bucket.UnixFileMode |= UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
@@ -42,12 +40,12 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
 
         var created = await _engine.Containers.CreateContainerAsync(new CreateContainerParameters
         {
-            Image = ImageOf(version),
+            Image = image,
             Env =
             [
                 "discovery.type=single-node", "network.host=127.0.0.1", $"http.port={_port}", $"transport.port={TestPorts.Free()}",
                 "path.repo=/backups", $"node.attr.{Attribute}=large", "cluster.routing.allocation.disk.threshold_enabled=false",
-                "ES_JAVA_OPTS=-Xms1g -Xmx1g",
+                "xpack.security.enabled=false", "ES_JAVA_OPTS=-Xms1g -Xmx1g",
             ],
             HostConfig = new()
             {
