@@ -321,7 +321,7 @@ function Update-Folder([string] $folder) {
         Remove-Item -LiteralPath $old -Recurse -Force -ErrorAction SilentlyContinue
     }
     catch {
-        Fail $unusable @("$folder is in use by a running build or by the embedded AWS: end it (./build.ps1 LocalDown), then run this again.")
+        Fail $unusable @("$folder is in use by another command, such as Connect or Kibana: stop that command, then run this again.")
     }
 }
 
@@ -366,6 +366,19 @@ function Update-Build {
     finally { $lock.Dispose() }
 }
 
+# PowerShell decodes piped output with the console's encoding. A host without a console refuses to change it.
+function Set-OutputEncoding([Text.Encoding] $encoding) {
+    try { if ($onWindows) { [Console]::OutputEncoding = $encoding } } catch { Write-Debug $_ }
+}
+
+function Invoke-Build {
+    # Otherwise, with 2>&1, Windows PowerShell would stop the build at its first line on stderr.
+    $ErrorActionPreference = 'Continue'
+    $before = [Console]::OutputEncoding
+    Set-OutputEncoding (New-Object Text.UTF8Encoding $false)
+    try { & $script:dotnet $program @buildArguments } finally { Set-OutputEncoding $before }
+}
+
 if (-not (Test-Writable $temp)) { Fail $unusable @("$temp cannot be written: make it writable, or run this as its owner.") }
 $session = [Environment]::GetEnvironmentVariables()
 try {
@@ -373,7 +386,7 @@ try {
     if (-not (Test-Current)) { Update-Build }
     if ($script:dotnet -ne $onPath) { $env:PATH = [IO.Path]::GetDirectoryName($script:dotnet) + [IO.Path]::PathSeparator + $env:PATH }
     if ($buildArguments -contains 'Rehearse') { $env:DOTNET_TC_CallCountingDelayMs = '0' }
-    & $script:dotnet $program @buildArguments
+    Invoke-Build
     exit $LASTEXITCODE
 }
 finally { Restore-Environment $session }

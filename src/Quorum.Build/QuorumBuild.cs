@@ -122,6 +122,9 @@ public abstract class QuorumBuild
         JitProfile.Start();
         QuorumRun.Input(typeof(T));
         OwnTargets.PreferOwnShipper(typeof(T));
-        return Execute(defaultTargets);
+
+        // Nuke returns -1 for a failure, which only Linux and macOS turn into 255.
+        var exitCode = Execute(defaultTargets);
+        return exitCode == -1 ? byte.MaxValue : exitCode;
     }
 }

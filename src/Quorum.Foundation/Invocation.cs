@@ -147,7 +147,7 @@ internal sealed class Invocation(
         return end > 0 && word[..end].All(char.IsAsciiLetterOrDigit);
     }
 
-    private static string Quoted(string word)
+    internal static string Quoted(string word)
     {
         var isSafe = word.Length > 0 && word.All(each => char.IsLetterOrDigit(each) || "_./:=+,@%-".Contains(each));
         if (isSafe) return word;

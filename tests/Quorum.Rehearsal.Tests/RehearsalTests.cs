@@ -60,11 +60,12 @@ public sealed class RehearsalTests(ITestOutputHelper output)
     public void Trace_WrittenAndRead_PlaysTheSame()
     {
         var result = Rehearse.Run(ScenarioGenerator.Make(7), trace: true);
-        var path = TraceFile.Write(Folder, result).Split(' ')[^1];
+        var path = TraceFile.PathOf(Folder, result);
+        Assert.EndsWith($"--replay '{path.Replace("'", @"'\''")}'", TraceFile.Write(Folder, result));
         var again = Rehearse.Run(TraceFile.Read(path), trace: true);
         Assert.NotEmpty(again.Timeline);
         Assert.Equal(result.Timeline, again.Timeline);
     }
 
-    internal static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "rehearsal-traces");
+    internal static string Folder { get; } = Path.Combine(AppContext.BaseDirectory, "rehearsal traces");
 }

@@ -151,7 +151,8 @@ public sealed class ReshapingTests
     {
         var result = Rehearse.Run(Make(8), trace: true);
 
-        var again = Rehearse.Run(TraceFile.Read(TraceFile.Write(RehearsalTests.Folder, result).Split(' ')[^1]), trace: true);
+        TraceFile.Write(RehearsalTests.Folder, result);
+        var again = Rehearse.Run(TraceFile.Read(TraceFile.PathOf(RehearsalTests.Folder, result)), trace: true);
 
         Assert.Contains(again.Timeline, line => line.Contains("reshapes", StringComparison.Ordinal));
         Assert.Equal(result.Timeline, again.Timeline);

@@ -39,6 +39,8 @@ internal sealed class ContainerRuntime(
     private readonly CancellationTokenSource _ending = new();
     private volatile bool _closing;
 
+    public bool OmitsSecurityOptions { get; init; }
+
     public void Start(TaskLaunch launch, ITaskEvents events)
     {
         if (_closing) return;
@@ -192,6 +194,7 @@ internal sealed class ContainerRuntime(
             await EnsureNetworkAsync();
             launch = launch with { Image = await _images.PullAsync(launch.Image, _ending.Token) };
             await PrepareVolumeAsync(launch.VolumePath, launch.VolumeId);
+            if (OmitsSecurityOptions) launch = launch with { SecurityOptions = [] };
             launch = FolderVolume.Adapt(launch, world.Folder);
             foreach (var folder in launch.Mounts.Select(launch.HostFolder).Where(folder => folder != launch.VolumePath).Distinct())
                 await OwnAsync(folder);
@@ -245,7 +248,9 @@ internal sealed class ContainerRuntime(
         if (OperatingSystem.IsWindows()) return;
         var (exit, _) = await Tool.TryAsync("chown", ["1000:0", folder], CancellationToken.None);
         // What the node writes inherits this user's group, so that LocalDown --forget can delete it.
-        if (exit != 0) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111 | UnixFileMode.SetGroup);
+        // On macOS it always does, and only a member of the folder's group may set the bit.
+        var inheritsGroup = OperatingSystem.IsMacOS() ? UnixFileMode.None : UnixFileMode.SetGroup;
+        if (exit != 0) File.SetUnixFileMode(folder, (UnixFileMode)0b111_111_111 | inheritsGroup);
     }
 
     private async Task WatchHealthAsync(RunningContainer container, CancellationToken ended)
@@ -265,7 +270,7 @@ internal sealed class ContainerRuntime(
                 Tell(events => events.Health(container.Launch.TaskArn, now.Value), container);
             }
         }
-        catch (Exception gone) when (gone is OperationCanceledException or DockerApiException or HttpRequestException or IOException)
+        catch (Exception gone) when (IsEngineFailure(gone))
         {
             // the wait for the container's end tells the rest
         }
@@ -300,7 +305,7 @@ internal sealed class ContainerRuntime(
             else
                 await engine.Containers.KillContainerAsync(container.Id, new ContainerKillParameters { Signal = "SIGKILL" }, Limited());
         }
-        catch (Exception gone) when (gone is DockerApiException or HttpRequestException or IOException)
+        catch (Exception gone) when (IsEngineFailure(gone))
         {
             world.Log.Write($"{container.Launch.Slot}: stop: {gone.Message}");
         }

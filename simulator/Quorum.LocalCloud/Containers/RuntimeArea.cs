@@ -25,6 +25,9 @@ public sealed record RuntimeChoice(string Name, string Reason, string BaseImage 
 
     /// <summary>Set when the engine is Podman.</summary>
     public Podman? Podman { get; init; }
+
+    /// <summary>Whether the engine is Ubuntu's snap, whose AppArmor profile starts no container with <c>no-new-privileges</c>.</summary>
+    internal bool IsSnap { get; init; }
 }
 
 /// <summary>
@@ -139,7 +142,10 @@ internal static class RuntimeArea
         world.Set<INodeFaults>(new ContainerFaults(world, engine, id, cut));
 
         ContainerRuntime RuntimeOf(string worldId) =>
-            new(world, engine, choice.Podman, worldId, network, () => PrivateNames(world), volume => VolumeGiB(world, volume));
+            new(world, engine, choice.Podman, worldId, network, () => PrivateNames(world), volume => VolumeGiB(world, volume))
+            {
+                OmitsSecurityOptions = choice.IsSnap,
+            };
     }
 
     // The folder is unique to a checkout and profile. It is hashed so that the path does not appear in container labels.
@@ -152,6 +158,7 @@ internal static class RuntimeArea
         try
         {
             using var limit = new CancellationTokenSource(EngineLimit);
+            endpoint.RequirePipe();
             var version = await engine.System.GetVersionAsync(limit.Token);
             if (await FirstAsync(baseImages) is { } image)
             {
@@ -159,10 +166,15 @@ internal static class RuntimeArea
                 var reason = podman is null
                     ? $"the Docker engine {version.Version} has {image}"
                     : $"Podman {version.Version} has {image} ({Podman.Note})";
+                var info = await engine.System.GetSystemInfoAsync(limit.Token);
+                var isSnap = info.DockerRootDir?.StartsWith("/var/snap/", StringComparison.Ordinal) == true
+                    || info.OperatingSystem?.StartsWith("Ubuntu Core", StringComparison.Ordinal) == true;
+                if (isSnap) reason += " (local nodes run without no-new-privileges, which Docker's snap does not support)";
                 return new(Containers, $"containers: {reason}", image)
                 {
                     FirstOfAsync = FirstAsync,
                     Podman = podman,
+                    IsSnap = isSnap,
                     Platform = version.Arch is "amd64" or "arm64" ? $"linux/{version.Arch}" : null,
                 };
             }
@@ -178,6 +190,7 @@ internal static class RuntimeArea
         async Task<string?> FirstAsync(IReadOnlyList<string> images)
         {
             using var limit = new CancellationTokenSource(EngineLimit);
+            endpoint.RequirePipe();
             foreach (var image in images)
             {
                 try

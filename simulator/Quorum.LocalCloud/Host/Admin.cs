@@ -15,10 +15,7 @@ internal static class Admin
         app.MapOwn("GET", "health", async context =>
         {
             var runtime = world.Find<RuntimeChoice>() ?? new RuntimeChoice("none", "no task runtime is registered");
-            // Asked for other base images than at the start: an upgrade's. The engine is asked for those.
-            var baseImage = context.Request.Query["baseImages"].ToString() is { Length: > 0 } wanted && runtime.FirstOfAsync is { } ask
-                ? await ask(wanted.Split(',')) ?? ""
-                : runtime.BaseImage;
+            var (baseImage, engineError) = await FindBaseImageAsync(runtime, $"{context.Request.Query["baseImages"]}");
             return new
             {
                 status = "ok",
@@ -32,6 +29,7 @@ internal static class Admin
                 runtime = runtime.Name,
                 runtimeReason = runtime.Reason,
                 baseImage,
+                engineError,
                 platform = runtime.Platform,
                 seed = world.Options.Seed,
             };
@@ -47,5 +45,20 @@ internal static class Admin
             context,
             new { message = $"{context.Request.Method} {context.Request.Path} is not supported by the embedded AWS" },
             StatusCodes.Status404NotFound));
+    }
+
+    /// <summary>Asks the Docker engine again, because an upgrade needs another base image than the one that was found at startup.</summary>
+    private static async Task<(string BaseImage, string? EngineError)> FindBaseImageAsync(RuntimeChoice runtime, string wanted)
+    {
+        if (wanted.Length == 0 || runtime.FirstOfAsync is not { } ask) return (runtime.BaseImage, null);
+
+        try
+        {
+            return (await ask(wanted.Split(',')) ?? "", null);
+        }
+        catch (Exception failure) when (ContainerRuntime.IsEngineFailure(failure))
+        {
+            return (runtime.BaseImage, failure is OperationCanceledException ? "The request timed out." : failure.Message);
+        }
     }
 }

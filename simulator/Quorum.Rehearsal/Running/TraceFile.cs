@@ -21,13 +21,17 @@ public static class TraceFile
     public static string Write(string folder, RehearsalResult result)
     {
         var scenario = result.Scenario;
-        var path = Path.Combine(Directory.CreateDirectory(folder).FullName, $"seed-{scenario.Seed}-{result.Failure}.json");
+        var path = PathOf(Directory.CreateDirectory(folder).FullName, result);
         var content = new Content(Format, result.Failure, result.Problem, result.Violations, scenario, result.Timeline);
         File.WriteAllText(path, JsonSerializer.Serialize(content, Json));
         var why = result.Violations.IsEmpty ? result.Problem : result.Violations[0].Text;
+        var replay = $"./build.sh Rehearse --replay {Invocation.Quoted(path)}";
         return $"FAILED seed {scenario.Seed}: {result.Failure}: {why}\n"
-            + $"  Reduced to {scenario.Slots.Length} slots and {scenario.Faults.Length} faults: ./build.sh Rehearse --replay {path}";
+            + $"  Reduced to {scenario.Slots.Length} slots and {scenario.Faults.Length} faults: {replay}";
     }
+
+    internal static string PathOf(string folder, RehearsalResult result) =>
+        Path.Combine(folder, $"seed-{result.Scenario.Seed}-{result.Failure}.json");
 
     public static Scenario Read(string path)
     {

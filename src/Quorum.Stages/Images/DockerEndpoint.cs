@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
@@ -15,6 +17,9 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
 {
     private const string DefaultContext = "default";
 
+    /// <summary>How long to wait for a response. Docker Desktop needs up to ten seconds to wake its virtual machine.</summary>
+    public static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
+
     public static string ConfigurationFolder(Func<string, string?> variable) => variable("DOCKER_CONFIG") is [_, ..] folder
         ? folder
         : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".docker");
@@ -30,6 +35,20 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
         return context is null or "" or DefaultContext
             ? new(DockerConfig.Instance.GetEndpoint(DefaultContext), Context: null, Tls: null)
             : OfContext(context, folder);
+    }
+
+    /// <summary>Fails at once if the engine's named pipe does not exist. .NET would wait for the pipe until the timeout.</summary>
+    /// <exception cref="HttpRequestException">The engine is not running.</exception>
+    public void RequirePipe()
+    {
+        const int fileNotFound = 2;
+        if (!OperatingSystem.IsWindows() || Address is not { Scheme: "npipe", Host: "." }) return;
+
+        var isFree = WaitNamedPipe($@"\\.\pipe\{Address.Segments[^1]}", milliseconds: 1);
+        if (isFree || Marshal.GetLastPInvokeError() != fileNotFound) return;
+
+        // This is the exception for a missing Unix socket, so callers need no case for Windows.
+        throw new HttpRequestException("The named pipe does not exist.", new SocketException((int)SocketError.AddressNotAvailable));
     }
 
     public override string ToString() => Context is null ? Address.OriginalString : $"{Address.OriginalString} (context '{Context}')";
@@ -69,6 +88,9 @@ internal sealed record DockerEndpoint(Uri Address, string? Context, DockerTls? T
             throw new DockerConfigurationException($"{file} has a mistake in line {error.LineNumber + 1}.");
         }
     }
+
+    [DllImport("kernel32", CharSet = CharSet.Unicode, SetLastError = true)]
+    private static extern bool WaitNamedPipe(string name, uint milliseconds);
 
     private sealed record Configuration(string? CurrentContext);
 

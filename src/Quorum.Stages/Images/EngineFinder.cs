@@ -25,7 +25,6 @@ public sealed class EngineFinder(string? host = null)
     private const string TlsRemedy =
         "Check DOCKER_HOST. For TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder with ca.pem, cert.pem and key.pem.";
 
-    private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RegistryLimit = TimeSpan.FromSeconds(3);
 
     private readonly string _host = host ?? Environment.GetEnvironmentVariable(HostVariable) ?? "";
@@ -81,9 +80,10 @@ public sealed class EngineFinder(string? host = null)
         }
 
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(AnswerLimit);
+        limit.CancelAfter(DockerEndpoint.ResponseLimit);
         try
         {
+            endpoint.RequirePipe();
             await client.System.GetVersionAsync(limit.Token);
             return new(client, $"{endpoint}");
         }
@@ -109,7 +109,7 @@ public sealed class EngineFinder(string? host = null)
             (SocketException { SocketErrorCode: SocketError.ConnectionRefused }, _) => (
                 $"The Docker engine at {address} is not running.", "Start it (systemctl start docker), or set DOCKER_HOST."),
             (_, OperationCanceledException) => (
-                $"The Docker engine at {address} did not respond within {AnswerLimit.TotalSeconds:0} s.",
+                $"The Docker engine at {address} did not respond within {DockerEndpoint.ResponseLimit.TotalSeconds:0} s.",
                 "Check DOCKER_HOST and the engine's load."),
             (var cause, AuthenticationException) => ($"TLS to the Docker engine at {address} failed: {cause.Message}", TlsRemedy),
             (_, DockerApiException { StatusCode: HttpStatusCode.BadRequest }) => (

@@ -1,3 +1,6 @@
+using System.Runtime.Versioning;
+using System.Security.AccessControl;
+using System.Security.Principal;
 using Quorum.Settings;
 
 namespace Quorum.Inspection;
@@ -16,13 +19,30 @@ internal static class TempFiles
         QuorumSettings settings, string name, string text, CancellationToken cancellation)
     {
         var file = PathOf(settings, name);
-        var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
         // Delete any existing file first, because overwriting it would keep its old permissions.
         File.Delete(file);
-        await using var writer = new StreamWriter(new FileStream(file, options));
+        await using var writer = new StreamWriter(CreateForThisUser(file));
         await writer.WriteAsync(text.AsMemory(), cancellation);
         return file;
+    }
+
+    private static FileStream CreateForThisUser(string file)
+    {
+        if (OperatingSystem.IsWindows()) return CreateWithOwnAcl(file);
+
+        const UnixFileMode ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        return new(file, new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, UnixCreateMode = ownerOnly });
+    }
+
+    // The permissions of the folder are not inherited, because all users can read a folder outside the user's profile.
+    [SupportedOSPlatform("windows")]
+    private static FileStream CreateWithOwnAcl(string file)
+    {
+        using var identity = WindowsIdentity.GetCurrent();
+        var acl = new FileSecurity();
+        acl.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+        acl.AddAccessRule(new(identity.User!, FileSystemRights.FullControl, AccessControlType.Allow));
+        return new FileInfo(file).Create(FileMode.Create, FileSystemRights.Modify, FileShare.Read, bufferSize: 1, FileOptions.None, acl);
     }
 }

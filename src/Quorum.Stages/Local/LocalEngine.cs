@@ -19,9 +19,6 @@ internal sealed record Pull(bool Succeeded, string Words)
 /// <summary>The Docker engine that would run the local cluster: its memory and its images.</summary>
 internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposable
 {
-    /// <summary>A Docker engine needs several seconds to respond if its virtual machine is suspended.</summary>
-    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(30);
-
     /// <summary>A pull fails after this long without progress. A working pull reports progress many times a second.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMinutes(3);
 
@@ -122,7 +119,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     private static async Task<T> QueryAsync<T>(Func<CancellationToken, Task<T>> request, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(ResponseLimit);
+        limit.CancelAfter(DockerEndpoint.ResponseLimit);
         try
         {
             return await request(limit.Token);
@@ -133,7 +130,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
             cancellation.ThrowIfCancellationRequested();
 
             var why = error is OperationCanceledException
-                ? $"no response for {ResponseLimit.TotalSeconds:0} s"
+                ? $"no response for {DockerEndpoint.ResponseLimit.TotalSeconds:0} s"
                 : MessageOf(error);
             throw new StageException(
                 $"A request to the Docker engine failed: {why}", $"restart the Docker engine, then run {Advice.Again}", error);

@@ -13,6 +13,7 @@ internal sealed class LaptopEngine : IDisposable
 {
     // HttpListener cannot be used, because it rejects a POST without Content-Length, which the client sends to pull an image.
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private Task? _awake;
 
     public LaptopEngine()
     {
@@ -29,6 +30,11 @@ internal sealed class LaptopEngine : IDisposable
 
     /// <summary>If set, the response to every request. Use it to imitate a server that is not a Docker engine.</summary>
     public string? Page { get; init; }
+
+    public string DataFolder { get; init; } = "/var/lib/docker";
+
+    /// <summary>How long the engine needs to wake up after its first request.</summary>
+    public TimeSpan WakeUpTime { get; init; }
 
     public double MemoryGiB { get; init; } = 16;
 
@@ -51,6 +57,7 @@ internal sealed class LaptopEngine : IDisposable
     private async Task ServeAsync(TcpClient client)
     {
         using var connection = client;
+        await (_awake ??= Task.Delay(WakeUpTime));
         Stream stream = Tls is null ? connection.GetStream() : new SslStream(connection.GetStream());
         if (stream is SslStream secured) await secured.AuthenticateAsServerAsync(Tls!);
 
@@ -71,7 +78,7 @@ internal sealed class LaptopEngine : IDisposable
         return Uri.UnescapeDataString(request.AbsolutePath).Split('/', StringSplitOptions.RemoveEmptyEntries) switch
         {
             ["version"] => Json(new { Version = "28.0", Arch = Processor }),
-            ["info"] => Json(new { MemTotal = (long)(MemoryGiB * (1L << 30)) }),
+            ["info"] => Json(new { MemTotal = (long)(MemoryGiB * (1L << 30)), DockerRootDir = DataFolder }),
             ["images", "json"] => Json(new[] { new { RepoTags = Images } }),
             ["images", "create"] => Pull(query["fromImage"]!, query["tag"]!),
             ["images", .. var name, "json"] => Inspect(string.Join('/', name)),

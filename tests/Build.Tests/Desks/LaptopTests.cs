@@ -150,6 +150,42 @@ public sealed class LaptopTests : IAsyncLifetime
         Assert.False(File.Exists(WatermarksMark));
     }
 
+    [Fact]
+    public async Task LocalUp_OnAnEngineThatIsAsleep_WaitsAndPullsTheImage()
+    {
+        _engine = new() { WakeUpTime = TimeSpan.FromSeconds(8) };
+
+        Assert.Contains("containers: the Docker engine", await SucceedAsync("LocalUp"));
+        Assert.Equal([Official], _engine.Pulls);
+    }
+
+    [Theory]
+    [InlineData("/var/snap/docker/common/var-lib-docker", true)]
+    [InlineData("/var/lib/docker", false)]
+    public async Task LocalUp_OnlyOnTheSnap_SaysThatItOmitsTheSecurityOption(string dataFolder, bool omits)
+    {
+        _engine = new() { DataFolder = dataFolder, Images = { Official } };
+
+        Assert.Equal(omits, (await SucceedAsync("LocalUp")).Contains("without no-new-privileges"));
+    }
+
+    [Fact]
+    public async Task Commands_AfterDockerWasQuit_NameDockerAndLocalDownWorks()
+    {
+        _engine = new() { Images = { Official } };
+        await SucceedAsync("LocalUp");
+        _engine.Dispose();
+
+        foreach (var target in (string[])["Status", "Deploy"])
+        {
+            var run = await RunAsync([target]);
+            Assert.Equal(255, run.ExitCode);
+            Assert.Contains($"start Docker, then run ./build.sh {target}", run.All);
+        }
+
+        Assert.Contains("stopped the embedded AWS", await SucceedAsync("LocalDown"));
+    }
+
     /// <summary>Runs the build commands that the output recommends, and returns the output of the last command.</summary>
     private async Task<string> FollowAsync(string said)
     {

@@ -73,12 +73,13 @@ public static class DirectAccess
     }
 
     // The callback throws, because .NET gives no reason when it returns false.
-    internal static RemoteCertificateValidationCallback TrustOnly(X509Certificate2Collection roots) => (_, certificate, chain, errors) =>
+    internal static RemoteCertificateValidationCallback TrustOnly(X509Certificate2Collection roots) => (stream, certificate, chain, _) =>
     {
         if (certificate is null) throw new AuthenticationException("TLS: the node has sent no certificate");
 
         using var own = X509CertificateLoader.LoadCertificate(certificate.GetRawCertData());
-        var hasTheName = !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch);
+        // The system's own verdict is not used, because macOS reports any violation of Apple's TLS policy as a name mismatch.
+        var hasTheName = own.MatchesHostname(((SslStream)stream).TargetHostName);
         var why = CertificateCheck.WhyRefused(own, chain?.ChainPolicy.ExtraStore ?? [], roots, hasTheName);
         return why is null ? true : throw new AuthenticationException(why);
     };

@@ -43,7 +43,8 @@ internal sealed class LocalCloudFolder(QuorumSettings settings)
         return hasData ? "simulated" : null;
     }
 
-    public bool IsAt(string path) => Path.GetFullPath(settings.LocalFolder) == path;
+    /// <summary>Compares paths as the operating system does, so letter case is ignored on Windows and macOS.</summary>
+    public bool IsAt(string path) => path.Length > 0 && Path.GetRelativePath(settings.LocalFolder, path) == ".";
 
     /// <summary>
     /// Returns whether this state folder of the embedded AWS was copied from the given folder. Both then contain the same access key, so a

@@ -25,6 +25,10 @@ public sealed record LocalCloudHealth(
     /// </summary>
     [JsonInclude]
     internal string? Region { get; init; }
+
+    /// <summary>Why the Docker engine that runs the tasks cannot be reached, or null if it can.</summary>
+    [JsonInclude]
+    internal string? EngineError { get; init; }
 }
 
 public sealed record ProgramModule(string Name, Guid Id);
@@ -36,7 +40,8 @@ public sealed record ProgramModule(string Name, Guid Id);
 public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30), StopLimit = TimeSpan.FromSeconds(60);
-    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(5);
+    // The embedded AWS may first wait ten seconds for the Docker engine.
+    private static readonly TimeSpan ResponseLimit = TimeSpan.FromSeconds(15);
     private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(100));
     private const int LogLines = 5, TakenCode = 3, DamagedCode = 4, FolderCode = 5;
     private readonly LocalCloudFolder _folder = new(settings);
@@ -282,7 +287,13 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     {
         var log = Path.Combine(settings.LocalFolder, "log.txt");
         if (!File.Exists(log)) return "";
-        try { return $" The end of its log: {string.Join(" | ", File.ReadLines(log).TakeLast(LogLines))}"; }
+        try
+        {
+            // On Windows, a reader must allow the embedded AWS to keep writing.
+            using var reader = new StreamReader(new FileStream(log, FileMode.Open, FileAccess.Read, FileShare.ReadWrite));
+            var lines = reader.ReadToEnd().Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
+            return $" The end of its log: {string.Join(" | ", lines.TakeLast(LogLines))}";
+        }
         catch (IOException) { return ""; }
     }
 

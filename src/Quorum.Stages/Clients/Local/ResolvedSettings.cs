@@ -10,9 +10,16 @@ namespace Quorum.Clients.Local;
 /// </summary>
 internal static class ResolvedSettings
 {
-    /// <exception cref="StageException">The embedded AWS serves another region, and would refuse every call.</exception>
+    /// <exception cref="StageException">The embedded AWS has lost its Docker engine, or serves another region.</exception>
     public static QuorumSettings Of(QuorumSettings given, LocalCloudHealth health)
     {
+        if (health.EngineError is { } error)
+        {
+            throw new StageException(
+                $"The Docker engine that runs the local cluster does not respond: {error}",
+                $"the nodes keep their data, so start Docker, then run {Advice.Again}");
+        }
+
         if (health.Region is { } region && region != given.Region)
         {
             throw new StageException(
