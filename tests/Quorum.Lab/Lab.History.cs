@@ -56,7 +56,7 @@ internal sealed partial class Lab
         string[] settings = ["-c", "user.name=Lab", "-c", "user.email=lab@example.com", "-c", "maintenance.auto=false"];
 
         // The commit date comes from the lab's clock, which may be years ahead of real time.
-        var date = $"GIT_COMMITTER_DATE={Clock.Now.ToUnixTimeSeconds()} +0000";
-        ProcessRun.Must("env", [date, "git", "-C", Root, .. settings, .. arguments]);
+        var date = $"{Clock.Now.ToUnixTimeSeconds()} +0000";
+        ProcessRun.Must("git", ["-C", Root, .. settings, .. arguments], new() { ["GIT_COMMITTER_DATE"] = date });
     }
 }

@@ -97,11 +97,13 @@ internal sealed partial class Lab
         foreach (var index in waiting) await SetAsync(index, Delay, null);
     }
 
-    /// <summary>Moves a folder's contents, and preserves file ownership. The folder may be a mount point.</summary>
-    private static void Move(string from, string to)
+    /// <summary>Moves a folder's contents, and preserves file ownership. A real node's folder may be a mount point.</summary>
+    private void Move(string from, string to)
     {
         Directory.CreateDirectory(to);
-        ProcessRun.Must("mv", [.. Directory.GetFileSystemEntries(from), to]);
+        var entries = Directory.GetFileSystemEntries(from);
+        if (IsReal) ProcessRun.Must("mv", [.. entries, to]);
+        else foreach (var entry in entries) Directory.Move(entry, Path.Combine(to, Path.GetFileName(entry)));
     }
 
     private Task<string> SetAsync(string index, string setting, string? value) =>

@@ -66,8 +66,6 @@ internal sealed partial class Lab : IAsyncDisposable
 
     public static async Task<Lab> OpenAsync(Shape shape, Place place = Place.Memory)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "the lab has links and volumes as a POSIX machine has them");
-
         var lab = new Lab(place, place == Place.Memory ? await MemoryMachine.EnterAsync() : null);
         try
         {

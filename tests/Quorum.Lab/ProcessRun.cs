@@ -23,7 +23,7 @@ internal static class ProcessRun
     private static readonly string[] Inherited =
         [
             "PATH", "HOME", "TMPDIR", "TEMP", "TMP", "USERPROFILE", "SystemRoot", "DOTNET_ROOT", "NUGET_PACKAGES", "SSL_CERT_FILE",
-            "SSL_CERT_DIR",
+            "SSL_CERT_DIR", "APPDATA", "LOCALAPPDATA", "ProgramData", "ProgramFiles", "ProgramFiles(x86)", "PATHEXT", "ComSpec",
         ];
 
     public static ProcessStartInfo Start(
@@ -35,6 +35,8 @@ internal static class ProcessRun
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             RedirectStandardInput = true,
+            StandardOutputEncoding = System.Text.Encoding.UTF8,
+            StandardErrorEncoding = System.Text.Encoding.UTF8,
         };
         var kept = Inherited.Select(name => (name, Environment.GetEnvironmentVariable(name))).Where(x => x.Item2 != null).ToList();
         start.Environment.Clear();
@@ -94,9 +96,11 @@ internal static class ProcessRun
     }
 
     /// <summary>Runs a quiet tool that must succeed. It blocks, because virtual time would run on during an <c>await</c>.</summary>
-    public static void Must(string tool, params string[] arguments)
+    public static void Must(string tool, params string[] arguments) => Must(tool, arguments, environment: null);
+
+    public static void Must(string tool, string[] arguments, Dictionary<string, string?>? environment)
     {
-        using var process = Process.Start(Start(tool, Path.GetTempPath(), arguments, null))!;
+        using var process = Process.Start(Start(tool, Path.GetTempPath(), arguments, environment))!;
         var errors = process.StandardError.ReadToEnd();
         process.WaitForExit();
         Assert.True(process.ExitCode == 0, $"{tool} {string.Join(' ', arguments)} failed: {errors}");
@@ -120,7 +124,7 @@ internal static class ProcessRun
     /// Whether a run can be interrupted as by Ctrl+C: a shell's background jobs ignore SIGINT, and so does all that they start.
     /// </summary>
     public static bool CanInterrupt =>
-        OnPath("kill") is not null && !(File.Exists(OwnStatus) && File.ReadLines(OwnStatus)
+        !OperatingSystem.IsWindows() && OnPath("kill") is not null && !(File.Exists(OwnStatus) && File.ReadLines(OwnStatus)
             .FirstOrDefault(line => line.StartsWith("SigIgn:", StringComparison.Ordinal)) is { } ignored
         && (ulong.Parse(
             ignored[7..].Trim(),
@@ -153,9 +157,9 @@ internal sealed class TemporaryFolder(bool prefersMemory = false) : IDisposable
     private const string Prefix = "quorum build ", Memory = "/dev/shm";
     private const long EnoughBytes = 1L << 30;
 
-    public string Path { get; } = RealPath.Of(Create(prefersMemory));
+    public string Path { get; } = Folders.RealPath(Create(prefersMemory));
 
-    public string At(string relative) => System.IO.Path.Combine(Path, relative);
+    public string At(string relative) => System.IO.Path.Combine(Path, relative.Replace('/', System.IO.Path.DirectorySeparatorChar));
 
     public string Write(string relative, string text)
     {
@@ -164,7 +168,7 @@ internal sealed class TemporaryFolder(bool prefersMemory = false) : IDisposable
         return At(relative);
     }
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    public void Dispose() => Folders.Delete(Path);
 
     // Simulated nodes replace their files at each change, and on a disk every replacement waits.
     private static DirectoryInfo Create(bool prefersMemory)

@@ -10,7 +10,7 @@ using Quorum.Aws;
 namespace Quorum.Testing;
 
 /// <summary>
-/// A root of its own for the real built program: parameters and image copied, the rest linked, an embedded AWS on a port of its own that
+/// A root of its own for the real built program: parameters, image and infra/ copied, an embedded AWS on a port of its own that
 /// is ended, with its data, afterwards.
 /// </summary>
 internal sealed partial class RepositoryCopy : IAsyncDisposable
@@ -22,7 +22,6 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     public RepositoryCopy(bool prefersMemory = false)
     {
         _folder = new(prefersMemory);
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "The copy is made of symbolic links.");
         // Profiles as they came: a team's own names its account, and its tests must pass before it deploys.
         foreach (var file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, ".nuke"), "*.json"))
             Write($".nuke/{Path.GetFileName(file)}", OfATeam().Replace(File.ReadAllText(file), "${name}\"\""));
@@ -30,10 +29,9 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
         foreach (var file in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "images"), "*", SearchOption.AllDirectories))
             File.Copy(file, _folder.Write(Path.GetRelativePath(ProcessRun.Repository, file), ""), overwrite: true);
 
-        // A folder of its own, because PinAmi writes into it.
         Directory.CreateDirectory(At("infra"));
-        foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, "infra")))
-            if (Path.GetFileName(entry) is var name and not "ami.lock.json") Directory.CreateSymbolicLink(At($"infra/{name}"), entry);
+        foreach (var entry in Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "infra")))
+            if (Path.GetFileName(entry) is var name and not "ami.lock.json") File.Copy(entry, At($"infra/{name}"));
         Port = FreePort();
     }
 
@@ -85,7 +83,7 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     {
         var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         string[] left = ["infra", ".nuke/temp/build", ".nuke/temp/run.lock"];
-        return string.Join('\n', Directory.EnumerateFiles(Root, "*", own).Select(file => Path.GetRelativePath(Root, file))
+        return string.Join('\n', Directory.EnumerateFiles(Root, "*", own).Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
             .Where(name => !left.Any(start => name.StartsWith(start, StringComparison.Ordinal))).Order(StringComparer.Ordinal)
             .Select(name => $"{name} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(At(name))))}"));
     }

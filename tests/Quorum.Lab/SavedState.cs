@@ -4,9 +4,6 @@ namespace Quorum.Testing;
 /// <param name="Time">The time to which a virtual clock is set when this state is restored.</param>
 internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<SavedState.SavedFile> Files, DateTimeOffset Time)
 {
-    /// <summary>The folder that a restore does not delete, because every checkout has the same symbolic links in it.</summary>
-    private const string Linked = "infra";
-
     private static readonly EnumerationOptions WithoutLinks =
         new() { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
 
@@ -21,8 +18,7 @@ internal sealed record SavedState(IReadOnlyList<string> Folders, IReadOnlyList<S
     /// <summary>Replaces all files of a checkout with the saved files.</summary>
     public void WriteTo(string root)
     {
-        foreach (var folder in Directory.GetDirectories(root).Where(folder => Path.GetFileName(folder) != Linked))
-            Directory.Delete(folder, recursive: true);
+        foreach (var folder in Directory.GetDirectories(root)) Testing.Folders.Delete(folder);
         foreach (var file in Directory.GetFiles(root, "*", WithoutLinks)) File.Delete(file);
 
         foreach (var folder in Folders) Directory.CreateDirectory(Path.Combine(root, folder));

@@ -28,6 +28,13 @@ internal sealed class CompiledBuild
 
         // Nuke writes its schema only if it finds a project file in one of the program's parent folders.
         copy.Write(Project, File.ReadAllText(Path.Combine(ProcessRun.Repository, Project)));
+        if (OperatingSystem.IsWindows())
+        {
+            // Symbolic links need a privilege there.
+            Lab.CopyFolder(Path.Combine(ProcessRun.Repository, Output), copy.At(Output));
+            return;
+        }
+
         Directory.CreateDirectory(copy.At(Output));
         foreach (var entry in Directory.EnumerateFileSystemEntries(Path.Combine(ProcessRun.Repository, Output)))
             File.CreateSymbolicLink(copy.At($"{Output}/{Path.GetFileName(entry)}"), entry);
@@ -72,7 +79,9 @@ internal sealed class CompiledBuild
     private void Compile(string assembly, OutputKind kind, string[] files, string[] references)
     {
         var runtime = Path.GetDirectoryName(typeof(object).Assembly.Location)!;
-        var framework = Directory.GetFiles(runtime, "System*.dll").Append(Path.Combine(runtime, "netstandard.dll"));
+        var framework = Directory.GetFiles(runtime, "System*.dll")
+            .Where(file => !file.EndsWith(".Native.dll", StringComparison.Ordinal))
+            .Append(Path.Combine(runtime, "netstandard.dll"));
         var packages = references.SelectMany(pattern => Directory.GetFiles(_copy.At(Output), pattern));
         var compilation = CSharpCompilation.Create(
             assembly,

@@ -30,7 +30,7 @@ internal sealed class FakePulumi : IDisposable
         Environment.SetEnvironmentVariable("PATH", $"{Root}{Path.PathSeparator}{path}");
     }
 
-    public string Root { get; } = RealPath.Of(Directory.CreateTempSubdirectory("quorum-pulumi-"));
+    public string Root { get; } = Folders.RealPath(Directory.CreateTempSubdirectory("quorum-pulumi-"));
 
     /// <summary>What an export prints.</summary>
     public string State { get; set; } = """{"version":3,"deployment":{}}""";

@@ -13,12 +13,14 @@ public sealed class SlotScriptTests : IDisposable
 {
     private const string Self = "in-use i-0self", Free = "available None";
     private const long VolumeBytes = 1L << 30;
-    private readonly string root = Directory.CreateTempSubdirectory("quorum-slot-").FullName;
+    private readonly string root;
     private InfraConfig _config = Configs.Small;
     private int _partSeconds = 45;
 
     public SlotScriptTests()
     {
+        LinuxOnly.ForInstances();
+        root = Directory.CreateTempSubdirectory("quorum-slot-").FullName;
         Directory.CreateDirectory(At("bin"));
         Directory.CreateDirectory(At("dev/disk/by-id"));
         File.WriteAllText(Device, "");

@@ -26,8 +26,8 @@ public sealed class HostAccessTests
         await using var ecs = await EcsFixture.StartAsync("es-a1", "es-b1");
         var victim = Directory.CreateTempSubdirectory("quorum-victim-");
         var source = path.Replace("WORLD", ecs.Cloud.Folder).Replace("VICTIM", victim.Name);
-        if (path.EndsWith("link", StringComparison.Ordinal) || path.EndsWith("/snapshots", StringComparison.Ordinal))
-            Directory.CreateSymbolicLink(source, victim.FullName);
+        var isLink = path.EndsWith("link", StringComparison.Ordinal) || path.EndsWith("/snapshots", StringComparison.Ordinal);
+        if (isLink) Folders.Link(source, victim.FullName);
         var definition = EcsFixture.Definition("f");
         definition.Volumes[0].Host.SourcePath = source;
         await ecs.CreateServiceAsync("es-a1", definition);
@@ -35,6 +35,7 @@ public sealed class HostAccessTests
         Assert.StartsWith("CannotStartContainerError", reason);
         Assert.Contains($"'{source}'", reason);
         Assert.Empty(ecs.Runtime.Launches);
+        if (isLink) Directory.Delete(source);
         victim.Delete();
     }
 
@@ -51,7 +52,7 @@ public sealed class HostAccessTests
                 launch with { Mounts = [.. mounts] }, "world", "network", hosts: new(), new HashSet<string>())
                 .HostConfig!.Binds!;
         Assert.Equal(
-            [$"{ecs.Cloud.Folder}/volumes/es-a1:/usr/share/elasticsearch/data", $"{snapshots}:/snapshots:ro"],
+            [$"{Path.Combine(ecs.Cloud.Folder, "volumes", "es-a1")}:/usr/share/elasticsearch/data", $"{snapshots}:/snapshots:ro"],
             Binds([.. launch.Mounts, new LaunchMount(snapshots, "/snapshots", true)]));
         Assert.Throws<UnauthorizedAccessException>(() => Binds(new LaunchMount("/etc", "/etc", false)));
     }

@@ -28,10 +28,10 @@ public sealed class CertificateAuthorityTests
                 Assert.Contains(
                     "node.crt: OK",
                     await OpensslAsync($"verify -x509_strict -purpose {purpose} -CAfile {folder}/ca.crt {folder}/node.crt"));
-            Assert.Contains("OK", await OpensslAsync($"verify -verify_ip 127.70.1.11 -CAfile {folder}/ca.crt {folder}/node.crt"));
-            Assert.Contains(
-                "hostname mismatch",
-                await OpensslAsync($"verify -verify_hostname es-b1.q.internal -CAfile {folder}/ca.crt {folder}/node.crt"));
+            // The openssl of macOS is LibreSSL, which has no options to verify a name.
+            using var node = X509Certificate2.CreateFromPem(identity.CertificatePem);
+            Assert.True(node.MatchesHostname("127.70.1.11"));
+            Assert.False(node.MatchesHostname("es-b1.q.internal"));
             var text = await OpensslAsync($"x509 -noout -text -in {folder}/node.crt");
             Assert.Contains("DNS:es-a1.q.internal, DNS:es-a1, DNS:localhost, IP Address:127.0.0.1, IP Address:127.70.1.11", text);
             Assert.Contains("TLS Web Server Authentication, TLS Web Client Authentication", text);

@@ -142,13 +142,14 @@ public sealed class ContentTagTests
         using var reader = new TarReader(BuildContext.Read(folder.Path).OpenTar());
         while (reader.GetNextEntry(copyData: true) is { } entry) found.Add(entry.Name, entry);
 
+        string[] links = OperatingSystem.IsWindows() ? [] : ["kept/link", "kept/loop"];
         // The engine needs the first two, also when they are ignored.
-        Assert.Equal(["Dockerfile", ".dockerignore", "kept/", "kept/link", "kept/loop", "kept/plain", "kept/run"], found.Keys);
+        Assert.Equal(["Dockerfile", ".dockerignore", "kept/", .. links, "kept/plain", "kept/run"], found.Keys);
         Assert.Equal(
             (0b111_101_101, 0b111_101_101, 0b110_100_100),
             ((int)found["kept/"].Mode, (int)found["kept/run"].Mode, (int)found["kept/plain"].Mode));
         Assert.Equal("p", new StreamReader(found["kept/plain"].DataStream!).ReadToEnd());
-        Assert.Equal("plain", found["kept/link"].LinkName);
+        if (!OperatingSystem.IsWindows()) Assert.Equal("plain", found["kept/link"].LinkName);
         Assert.All(found.Values.Cast<GnuTarEntry>(), entry => Assert.Equal(
             (0, 0, 1980, 1980, 1980),
             (entry.Uid, entry.Gid, entry.ModificationTime.Year, entry.AccessTime.Year, entry.ChangeTime.Year)));

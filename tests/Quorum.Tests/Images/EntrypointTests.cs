@@ -9,11 +9,13 @@ namespace Quorum.Tests.Images;
 /// </summary>
 public sealed class EntrypointTests : IDisposable
 {
-    private readonly TempFolder folder = new();
+    private readonly TempFolder folder;
     private readonly Dictionary<string, string?> environment;
 
     public EntrypointTests()
     {
+        LinuxOnly.ForContainers();
+        folder = new();
         foreach (var file in (string[])[EntryPointFiles.Script, "NodeLock.java"]) folder.Write(file, EntryPointFiles.Read(file));
         Directory.CreateDirectory(folder["home/config"]);
         Directory.CreateDirectory(folder["home/data"]);
@@ -51,7 +53,6 @@ public sealed class EntrypointTests : IDisposable
 
     private async Task<Answer> Run(params string[] arguments)
     {
-        if (OperatingSystem.IsWindows()) Assert.Skip("the wrapper needs bash on Linux");
         var start = new ProcessStartInfo("/bin/bash") { RedirectStandardOutput = true, RedirectStandardError = true };
         start.ArgumentList.Add(folder[EntryPointFiles.Script]);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);

@@ -96,7 +96,7 @@ public sealed class KibanaImageTests : IDisposable
     /// <returns>The settings that the entry point wrote.</returns>
     private async Task<Dictionary<string, object>> StartAsync(params (string Setting, string Value)[] secrets)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "it is a script for Linux");
+        LinuxOnly.ForContainers();
         _root.Write(KibanaSource.Script, EntryPointFiles.Read($"Kibana.{KibanaSource.Script}"))
             .Write("tini", "#!/bin/bash\necho \"$*\"\nenv\n", executable: true);
         var start = new ProcessStartInfo("bash", [_root[KibanaSource.Script], "kibana-docker"]) { RedirectStandardOutput = true };

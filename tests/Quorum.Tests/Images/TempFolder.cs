@@ -29,5 +29,5 @@ internal sealed class TempFolder : IDisposable
 
     public static UnixFileMode Mode(string file) => OperatingSystem.IsWindows() ? UnixFileMode.None : File.GetUnixFileMode(file);
 
-    public void Dispose() => Directory.Delete(Path, recursive: true);
+    public void Dispose() => Folders.Delete(Path);
 }

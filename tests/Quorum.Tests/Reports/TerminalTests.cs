@@ -275,7 +275,7 @@ public sealed class TerminalTests : IDisposable
             foreach (var slot in (string[])["es-a1", "es-a2", "es-b1", "es-b2"]) progress.Report(new(slot, "stopping"));
             return Task.FromResult(0);
         });
-        Assert.Equal(4, _output.ToString().Split('\n').Count(line => line.EndsWith(": stopping", StringComparison.Ordinal)));
+        Assert.Equal(4, _output.ToString().Split('\r', '\n').Count(line => line.EndsWith(": stopping", StringComparison.Ordinal)));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class WipeScriptTests
     [InlineData("es-a1", Future, true, Untouched)]
     public async Task Script_OnlyInTimeOnItsOwnUnusedVolume_EmptiesIt(string slot, string deadline, bool inUse, string left)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "it needs bash and flock");
+        LinuxOnly.ForContainers();
         var volume = Directory.CreateTempSubdirectory("quorum-wipe-");
         volume.CreateSubdirectory("indices/0");
         volume.CreateSubdirectory("lost+found");

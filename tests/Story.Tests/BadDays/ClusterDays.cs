@@ -140,7 +140,7 @@ internal static class ClusterDays
     {
         var (volume, kept) = (lab.VolumeOf("es-a1"), lab.At("kept"));
         await lab.StopAsync("es-a1");
-        Copy(volume, kept);
+        Copy(lab, volume, kept);
         await lab.MustAsync(Destroy);
         await lab.MustAsync("Deploy");
         await lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
@@ -148,7 +148,7 @@ internal static class ClusterDays
         // Simulated nodes read their volumes when the embedded AWS starts.
         if (!lab.IsReal) await lab.MustAsync("LocalDown");
         lab.Empty("es-a1");
-        Copy(kept, volume);
+        Copy(lab, kept, volume);
         await lab.MustAsync("LocalUp");
         await lab.StartAsync("es-a1");
         await lab.UntilAsync(status => status is { Problem.Name: "other-cluster", Health: HealthStatus.Green or HealthStatus.Yellow });
@@ -156,6 +156,10 @@ internal static class ClusterDays
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "Deploy did not notice the slot");
     }
 
-    /// <summary>Copies a folder and preserves file ownership.</summary>
-    private static void Copy(string from, string to) => ProcessRun.Must("cp", "-a", $"{from}/.", to);
+    /// <summary>Copies a folder. The files of a real node must keep their owner.</summary>
+    private static void Copy(Lab lab, string from, string to)
+    {
+        if (lab.IsReal) ProcessRun.Must("cp", "-a", $"{from}/.", to);
+        else Lab.CopyFolder(from, to);
+    }
 }

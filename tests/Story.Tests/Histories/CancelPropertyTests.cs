@@ -8,8 +8,6 @@ public sealed class CancelPropertyTests
 {
     private const int SampledHistories = 2, ShownFailures = 3;
 
-    public CancelPropertyTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
-
     /// <summary>The situations whose command is used in a GitHub workflow.</summary>
     public static TheoryData<string> OfTheWorkflows => [.. Names()];
 

@@ -10,8 +10,6 @@ public sealed class InterruptionTests
     private static readonly Choice Chosen =
         new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : Choice.All);
 
-    public InterruptionTests() => Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
-
     public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Chosen.Names.Select(name =>
         new TheoryDataRow<string>(name).WithTrait("Weight", $"{Array.Find(Situations.All, each => each.Name == name)?.Weight}"));
 

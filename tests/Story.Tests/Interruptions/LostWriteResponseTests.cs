@@ -33,7 +33,6 @@ public sealed partial class LostWriteResponseTests
     [MemberData(nameof(Names))]
     public async Task Command_WhoseWritesLoseTheirResponses_EndsAsWithThem(string name)
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "changing the volumes requires a POSIX system");
         var situation = Situations.Named(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);
         await situation.SetUp(lab);

@@ -23,7 +23,7 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
         var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
         await own.MustAsync("Deploy");
         var bucket = Directory.CreateDirectory(Path.Combine(lab.Settings.LocalSnapshotFolder, Bucket));
-        Directory.CreateSymbolicLink(Path.Combine(own.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);
+        Folders.Link(Path.Combine(own.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);
 
         var nodes = await own.OnClusterAsync(async cluster => await cluster.NodesAsync(own.Cancellation));
         var login = await own.OnClusterAsync(cluster => cluster.LoginAsync(ClusterUse.Admin, own.Cancellation));

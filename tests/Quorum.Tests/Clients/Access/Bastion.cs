@@ -36,6 +36,7 @@ public class Bastion : DispatchProxy
     internal static (IAmazonSimpleSystemsManagement Ssm, Bastion Bastion) Create(
         string folder, IReadOnlyDictionary<string, string> parameters)
     {
+        Assert.SkipWhen(System.OperatingSystem.IsWindows(), "the bastion's script runs on a Linux instance, and needs a POSIX shell");
         var ssm = Create<IAmazonSimpleSystemsManagement, Bastion>();
         var bastion = (Bastion)(object)ssm;
         bastion._folder = folder;
