@@ -1,4 +1,3 @@
-using System.Text;
 using Nuke.Common.Execution;
 using Quorum.Build.Targets;
 using Quorum.Foundation;
@@ -9,7 +8,7 @@ using Spectre.Console;
 namespace Quorum.Build.Engine;
 
 /// <summary>
-/// Prints a one-screen <c>--help</c> with the everyday targets and the team's own targets. Nuke handles <c>--help all</c>.
+/// Prints a one-screen <c>--help</c> with the everyday targets and the team's own targets. <c>--help all</c> lists everything.
 /// </summary>
 internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
 {
@@ -45,8 +44,8 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         if (!input.IsOn(BuildShape.Help)) return;
         if (input.WantsAllHelp)
         {
-            Console.SetOut(new WrappingWriter(Console.Out, DataOutput.Screen));
-            return;
+            PrintAll(executableTargets);
+            Environment.Exit(0);
         }
 
         var targets = executableTargets.Where(target => target.Listed).ToDictionary(target => target.Name);
@@ -78,6 +77,26 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
             names.Where(targets.ContainsKey).Select(name => (name, targets[name].Description ?? ""));
     }
 
+    // Nuke's own help asks for the console's width, which fails on Windows when all streams are redirected, as in a CI job.
+    private void PrintAll(IReadOnlyCollection<ExecutableTarget> targets)
+    {
+        Console.WriteLine("Targets (with their direct dependencies):\n");
+        foreach (var target in targets.Where(target => target.Listed))
+        {
+            var name = target.IsDefault ? $"{target.Name} (default)" : target.Name;
+            var dependencies = string.Join(", ", target.ExecutionDependencies.Select(dependency => dependency.Name));
+            DataOutput.Screen.Say(dependencies.Length > 0 ? $"  {name,-20} -> {dependencies}" : $"  {name}");
+            if (target.Description is { } description) DataOutput.Screen.Say($"    {description}");
+        }
+
+        var defaults = string.Join(", ", targets.Where(target => target.IsDefault).Select(target => target.Name));
+        var parameters = BuildMembers.ShapeOf(build).Parameters
+            .OrderBy(parameter => parameter.OfEngine)
+            .ThenBy(parameter => parameter.Name, StringComparer.Ordinal)
+            .Select(parameter => parameter with { Description = parameter.Description?.Replace("{default_target}", defaults) });
+        Section("Parameters", Listed(parameters));
+    }
+
     // A parameter's description starts with the targets that it applies to: "Plan, Smoke: …".
     private bool IsOfNamedTarget(BuildParameter parameter) =>
         parameter.Description?.Split(':') is [var targets, _, ..] && targets.Split(", ").Intersect(input.Targets).Any();
@@ -85,7 +104,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
     private static IEnumerable<(string, string)> Listed(IEnumerable<BuildParameter> parameters) =>
         parameters
             .Where(each => each.IsListed)
-            .Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? ""));
+            .Select(each => ($"--{InputProblem.Kebab(each.Name)}", each.Description ?? "<no description>"));
 
     private static void Section(string title, IEnumerable<(string Name, string Text)> rows)
     {
@@ -94,15 +113,5 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         if (grid.Rows.Count == 0) return;
         Console.WriteLine($"\n{title}:");
         DataOutput.Screen.Write(grid);
-    }
-
-    /// <summary>Wraps Nuke's help, which prints each target's description as one long line.</summary>
-    private sealed class WrappingWriter(TextWriter inner, IAnsiConsole screen) : TextWriter
-    {
-        public override Encoding Encoding => inner.Encoding;
-
-        public override void Write(char value) => inner.Write(value);
-
-        public override void Write(string? value) => inner.Write(screen.Fit(value ?? ""));
     }
 }
