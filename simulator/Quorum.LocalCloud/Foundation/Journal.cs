@@ -111,8 +111,7 @@ internal sealed class Journal(string path) : IDisposable
     /// <returns>Name of the copy.</returns>
     public static string KeepUntil(string path, long good)
     {
-        var aside = $"{path}.damaged-{DateTime.UtcNow:yyyyMMddHHmmss}";
-        File.Copy(path, aside, overwrite: true);
+        var aside = CopyAside(path);
         if (good == 0)
         {
             File.Delete(path);
@@ -122,6 +121,15 @@ internal sealed class Journal(string path) : IDisposable
             using var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write);
             RandomAccess.SetLength(file, good);
         }
+        return aside;
+    }
+
+    /// <summary>Copies the file, which may still be open for writing.</summary>
+    /// <returns>Name of the copy.</returns>
+    public static string CopyAside(string path)
+    {
+        var aside = $"{path}.damaged-{DateTime.UtcNow:yyyyMMddHHmmss}";
+        File.Copy(path, aside, overwrite: true);
         return Path.GetFileName(aside);
     }
 

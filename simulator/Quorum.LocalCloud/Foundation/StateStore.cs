@@ -58,7 +58,7 @@ public sealed class StateStore(World world) : IDisposable
             }
             catch (Exception e) when (IsUnreadable(e))
             {
-                var aside = Journal.KeepUntil(JournalPath, new FileInfo(JournalPath).Length);
+                var aside = Journal.CopyAside(JournalPath);
                 _kept.Forget(part.Name);
                 _parts.Clear();
                 Write(Snapshot(), anew: true);

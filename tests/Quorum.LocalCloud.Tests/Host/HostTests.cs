@@ -51,7 +51,7 @@ public sealed class HostTests
     {
         await using var cloud = await TestCloud.StartAsync(WithNotes);
         await SendAsync(cloud, "Test.Write", """{"text":"durable"}""");
-        Assert.Contains("durable", await File.ReadAllTextAsync(Path.Combine(cloud.Folder, "state", "journal")));
+        Assert.Contains("durable", cloud.Read("state/journal"));
         await cloud.RestartAsync();
         Assert.Equal("durable", (string?)(await SendAsync(cloud, "Test.Read", "{}"))["text"]);
     }

@@ -176,6 +176,8 @@ public sealed class JournalTests : IDisposable
         await Assert.ThrowsAnyAsync<IOException>(opened.World.State.SavedAsync);
         System.IO.File.Delete(Path.Combine(_folder, "state"));
         await opened.World.State.SavedAsync();
+        Assert.Contains(OnDisk(), line => line.Contains("\"a\"", StringComparison.Ordinal));
+        opened.World.State.Dispose();
         using var again = Open();
         Assert.Equal("a=1;", again.Ledger.Text);
     }
@@ -212,7 +214,15 @@ public sealed class JournalTests : IDisposable
     {
         var world = new World(TestCloud.Options(_folder), new HostLog(null));
         var ledger = new Ledger(name, unreadable);
-        world.State.Add(ledger);
+        try
+        {
+            world.State.Add(ledger);
+        }
+        catch (HostStartException)
+        {
+            world.Dispose();
+            throw;
+        }
         return new Opened(world, ledger);
     }
 

@@ -46,6 +46,14 @@ public sealed class TestCloud : IAsyncDisposable
         return new TestCloud(await LocalCloudHost.StartAsync(Options(folder, port), areas), folder, ownsFolder, areas);
     }
 
+    /// <summary>Reads a file that the embedded AWS is writing, which <c>File.ReadAllText</c> cannot do on Windows.</summary>
+    public string Read(string file)
+    {
+        const FileShare withWriters = FileShare.ReadWrite | FileShare.Delete;
+        using var reader = new StreamReader(new FileStream(Path.Combine(Folder, file), FileMode.Open, FileAccess.Read, withWriters));
+        return reader.ReadToEnd();
+    }
+
     /// <summary>For a client of the SDK.</summary>
     public T Config<T>(string region = Graphs.Region) where T : ClientConfig, new() =>
         new() { ServiceURL = Url, AuthenticationRegion = region, MaxErrorRetry = 0 };
