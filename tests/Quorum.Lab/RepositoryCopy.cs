@@ -83,7 +83,8 @@ internal sealed partial class RepositoryCopy : IAsyncDisposable
     {
         var own = new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = FileAttributes.ReparsePoint };
         string[] left = ["infra", ".nuke/temp/build", ".nuke/temp/run.lock"];
-        return string.Join('\n', Directory.EnumerateFiles(Root, "*", own).Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
+        return string.Join('\n', Directory.EnumerateFiles(Root, "*", own)
+            .Select(file => Path.GetRelativePath(Root, file).Replace('\\', '/'))
             .Where(name => !left.Any(start => name.StartsWith(start, StringComparison.Ordinal))).Order(StringComparer.Ordinal)
             .Select(name => $"{name} {Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(At(name))))}"));
     }

@@ -32,6 +32,8 @@ internal static class DotNet
             RedirectStandardOutput = true,
             RedirectStandardError = true,
             RedirectStandardInput = true,
+            StandardOutputEncoding = Encoding.UTF8,
+            StandardErrorEncoding = Encoding.UTF8,
         };
         foreach (var name in NotInherited) start.Environment.Remove(name);
         start.Environment["NO_COLOR"] = "1";

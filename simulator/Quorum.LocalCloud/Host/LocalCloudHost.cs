@@ -77,7 +77,7 @@ public sealed class LocalCloudHost : IAsyncDisposable
             Admin.Map(app, world, host.RequestEnd);
             await app.StartAsync();
             world.Port = new Uri(app.Urls.First()).Port;
-            await File.WriteAllTextAsync(Path.Combine(options.Folder, "pid"), $"{Environment.ProcessId}\n{world.Port}\n");
+            File.WriteAllText(Path.Combine(options.Folder, "pid"), $"{Environment.ProcessId}\n{world.Port}\n");
             world.Do(host.WatchIdle);
             world.Start();
             host._folderWatch = world.Time.CreateTimer(

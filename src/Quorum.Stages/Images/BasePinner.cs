@@ -87,10 +87,10 @@ public sealed class BasePinner(HttpClient http, IClock clock)
         if (!write) return StageOutcome.Planned(stage, $"would configure Elasticsearch {newest}", facts);
         var kibana = await PinKibanaAsync(settings with { ElasticsearchVersion = $"{newest}" }, write, cancellation);
         var parameters = Path.Combine(settings.Root, ".nuke", "parameters.json");
-        var text = (await File.ReadAllTextAsync(parameters, cancellation))
+        var text = File.ReadAllText(parameters)
             .Replace($"\"{settings.ElasticsearchVersion}\"", $"\"{newest}\"", StringComparison.Ordinal)
             .Replace($"\"{settings.BaseImage}\"", $"\"{repository}:{newest}\"", StringComparison.Ordinal);
-        await File.WriteAllTextAsync(parameters, text, cancellation);
+        File.WriteAllText(parameters, text);
         BaseLock.Write(settings.Root, $"{repository}:{newest}", digest, clock.Now);
         return StageOutcome.Changed(stage, $"Elasticsearch {newest} is configured: read its release notes and commit the change", facts)
             .WithKibana(kibana);

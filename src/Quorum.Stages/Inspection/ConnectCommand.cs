@@ -70,7 +70,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var url = new Uri(node, FirstRequest);
         var curl = login is null
             ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{port} '{url}'"
-            : login.Curl(url, await WriteCaAsync(run, login), run.Settings.Region, port, run.Settings.AwsCli);
+            : login.Curl(url, WriteCa(run, login), run.Settings.Region, port, run.Settings.AwsCli);
 
         var tunnels = run.Context.Tunnels;
         using var forwarded = new ForwardedPort(
@@ -92,10 +92,10 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
     }
 
     /// <returns>The file's path from the repository's root.</returns>
-    private static async Task<string> WriteCaAsync(CommandRun run, ClusterLogin login)
+    private static string WriteCa(CommandRun run, ClusterLogin login)
     {
         var file = TempFiles.PathOf(run.Settings, "ca.crt");
-        await File.WriteAllTextAsync(file, login.CaPem, run.Cancellation);
+        File.WriteAllText(file, login.CaPem);
         return Path.GetRelativePath(run.Settings.Root, file);
     }
 }

@@ -43,11 +43,11 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         $"{settings.AwsCli} --region {infra.Region} ssm get-parameter --with-decryption "
         + $"--name {parameter} --query Parameter.Value --output text";
 
-    public async Task WriteAsync(CancellationToken cancellation)
+    public void Write()
     {
         var folder = Directory.CreateDirectory(Path.Combine(settings.Root, _folder)).FullName;
         foreach (var (file, text) in Files())
-            await File.WriteAllTextAsync(Path.Combine(folder, file), text, cancellation);
+            File.WriteAllText(Path.Combine(folder, file), text);
     }
 
     public IEnumerable<string> Lines()

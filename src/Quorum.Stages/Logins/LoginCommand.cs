@@ -286,7 +286,7 @@ internal abstract record LoginCommand : Command
             HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
             IsApplication = Request.Kind == AccountKind.Application,
         };
-        await handout.WriteAsync(run.Cancellation);
+        handout.Write();
         foreach (var line in handout.Lines()) run.Output.Say(line);
 
         outcome = outcome.With([.. handout.Facts.Select(fact => KeyValuePair.Create(fact.Name, fact.Value))]);

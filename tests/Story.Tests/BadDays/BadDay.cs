@@ -93,7 +93,7 @@ internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
         finally
         {
             var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "bad-days"));
-            await File.WriteAllTextAsync(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed, CancellationToken.None);
+            File.WriteAllText(Path.Combine(folder.FullName, $"{Name}.txt"), lab.Printed);
         }
     }
 

@@ -59,7 +59,7 @@ internal static class DeployDays
         new("lost-state", "the embedded AWS's journal is damaged", async lab =>
         {
             await lab.MustAsync("LocalDown");
-            await File.AppendAllTextAsync(Path.Combine(lab.Settings.LocalFolder, "state", "journal"), "{\n{\n");
+            File.AppendAllText(Path.Combine(lab.Settings.LocalFolder, "state", "journal"), "{\n{\n");
         })
         {
             Runbook = "lost-state",

@@ -63,14 +63,14 @@ internal static class RollDays
 
     private static async Task LoseWordListAsync(Lab lab)
     {
-        await File.WriteAllTextAsync(lab.At(WordList), "the\n");
+        File.WriteAllText(lab.At(WordList), "the\n");
         await lab.MustAsync("Deploy");
         await lab.SendAsync("PUT", "/terms?wait_for_active_shards=all", """
             {"settings":{"number_of_replicas":2,"analysis":{"filter":{"words":{"type":"stop","stopwords_path":"words.txt"}}}}}
             """);
         File.Delete(lab.At(WordList));
         Require(!(await lab.RunAsync("Deploy")).Succeeded, "the image without the word list was deployed");
-        await File.WriteAllTextAsync(lab.At(WordList), "the\n");
+        File.WriteAllText(lab.At(WordList), "the\n");
     }
 
     private static async Task ChangeAttributeAsync(Lab lab)

@@ -66,14 +66,14 @@ public sealed class NodeAsJudgeTests : LabScenario
     public async Task Licence_SetExplicitly_CountsOnlyAsATrial(string line, bool isRefused)
     {
         Cluster.PutCase("basic-said-aloud");
-        var before = await File.ReadAllTextAsync(Lab.ConfigPath);
-        await File.WriteAllTextAsync(Lab.ConfigPath, $"{before}\n{line}\n");
+        var before = File.ReadAllText(Lab.ConfigPath);
+        File.WriteAllText(Lab.ConfigPath, $"{before}\n{line}\n");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
 
         var error = await Record.ExceptionAsync(
             () => new ClusterDeclarations(context).PlanAsync(null, default, isNew: true));
 
-        await File.WriteAllTextAsync(Lab.ConfigPath, before);
+        File.WriteAllText(Lab.ConfigPath, before);
         Assert.Equal(isRefused, error is not null);
         if (isRefused) Assert.Contains("the Basic licence lacks", error!.Message);
     }
@@ -83,7 +83,7 @@ public sealed class NodeAsJudgeTests : LabScenario
     {
         Cluster.PutCase("component-and-template-1");
         await Cluster.ApplyAsync();
-        var template = await File.ReadAllTextAsync(Lab.At("cluster/index-templates/library.json"));
+        var template = File.ReadAllText(Lab.At("cluster/index-templates/library.json"));
         var before = await Cluster.GetAsync("/_index_template/library");
 
         Cluster.PutCase("component-and-template-2");
@@ -122,12 +122,12 @@ public sealed class NodeAsJudgeTests : LabScenario
     {
         Cluster.Put(("index-templates/odd.yml", Unknown));
         var plugins = Lab.At("images/elasticsearch/plugins.txt");
-        var before = await File.ReadAllTextAsync(plugins);
-        await File.WriteAllTextAsync(plugins, "mapper-size\n");
+        var before = File.ReadAllText(plugins);
+        File.WriteAllText(plugins, "mapper-size\n");
 
         var plan = await Cluster.PlanAsync(keepsImage: false);
 
-        await File.WriteAllTextAsync(plugins, before);
+        File.WriteAllText(plugins, before);
         Assert.Contains(
             "warning: the running nodes reject a file, but may accept it with this deployment's new image or settings. "
                 + "If they still reject it after the roll, Deploy fails: cluster/index-templates/odd.yml",

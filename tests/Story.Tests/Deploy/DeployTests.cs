@@ -72,7 +72,7 @@ public sealed class DeployTests : LabScenario
         Assert.Equal(before.Where(task => !task.Contains($":{touched} ")), after.Where(task => !task.Contains($":{touched} ")));
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(after));
 
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         Lab.ConfigureRecovery("51mb");
         var (_, rolled) = await Lab.DeployAsync(settings);
         Assert.Equal(3, rolled.Report!.Touched.Count);
@@ -84,7 +84,7 @@ public sealed class DeployTests : LabScenario
     {
         var page = new Page("docs/runbooks/wrong-deploy.md");
         page.Take("./build.sh Status --profile prod");
-        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
+        var good = File.ReadAllText(Lab.ConfigPath);
         var before = await DigestAsync();
         Lab.ConfigureRecovery("52mb");
         await Lab.DeployAsync();
@@ -93,7 +93,7 @@ public sealed class DeployTests : LabScenario
         await Lab.RollbackAsync(Lab.By(page.Take("./build.sh Rollback --profile prod")));
 
         Assert.Equal(before, await DigestAsync());
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         Assert.Empty(page.NotRun);
 
         async Task<string> DigestAsync() =>

@@ -205,7 +205,7 @@ public sealed class RunbookTests : LabScenario
 
         var folder = Path.Combine(Lab.Copy.LocalFolder, "state");
         Directory.CreateDirectory(folder); // No state has been saved yet, so the folder may not exist.
-        await File.WriteAllTextAsync(Path.Combine(folder, "journal"), "{");
+        File.WriteAllText(Path.Combine(folder, "journal"), "{");
         var damaged = await Assert.ThrowsAsync<StageException>(() => up.RunOnAsync(Lab.Settings));
         Assert.Contains("state/journal is damaged", damaged.Message, StringComparison.Ordinal);
         await Lab.FollowAsync(damaged, "LocalUp");

@@ -70,11 +70,11 @@ public sealed class SlipTests : LabScenario
 
     private async Task PlansAsync()
     {
-        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
+        var good = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
         var fewer = await Lab.PlanAsync(Lab.By(Fewer));
         var smaller = await Lab.PlanAsync(Lab.By(["--volume-size", "50", "--slots-per-zone", "3"]));
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
 
         Assert.Multiple(
             () => Assert.DoesNotContain("\n  - ", fewer.Infra),
@@ -113,13 +113,13 @@ public sealed class SlipTests : LabScenario
     private async Task DryRunsAndRolesAsync()
     {
         await Lab.MustAsync("Destroy", "--dry-run", "1", "--confirm", Lab.Settings.ClusterName);
-        var good = await File.ReadAllTextAsync(Lab.ConfigPath);
+        var good = File.ReadAllText(Lab.ConfigPath);
         Lab.ConfigureRecovery("80mb");
         var dry = await Lab.RunAsync(["Deploy"], new() { Variables = { ["DRY_RUN"] = "1" } });
         Assert.Contains("would build", dry.Output, StringComparison.Ordinal);
-        await File.WriteAllTextAsync(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
+        File.WriteAllText(Lab.ConfigPath, $"{good}\nnode.roles: [ data_hot, data_content ]\n");
         await RefusedAsync("node.roles", Lab.Settings);
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
     }
 
     private async Task MastersStayAsync()

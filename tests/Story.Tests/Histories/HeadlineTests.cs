@@ -66,7 +66,7 @@ public sealed class HeadlineTests : LabScenario
         await Lab.RunAsync("Deploy");
         Assert.Equal($"{Cluster}: Deploy of {commit} failed, and its slots were rolled back", Headline);
 
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         Lab.ConfigureRecovery("70mb");
         await Lab.RunAsync("Deploy", interruptAt: "stop es-");
         Assert.Equal($"{Cluster}: Deploy of {commit} was interrupted", Headline);

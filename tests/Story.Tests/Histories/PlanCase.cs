@@ -92,7 +92,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
     private async Task KeepThePlanAsync()
     {
         await lab.MustAsync("Plan");
-        var plan = JsonNode.Parse(await File.ReadAllTextAsync(lab.At("artifacts/plan.json")))!.AsObject();
+        var plan = JsonNode.Parse(File.ReadAllText(lab.At("artifacts/plan.json")))!.AsObject();
         BugInTheFile?.Invoke(plan);
         lab.Copy.Write(EarlierPlan, plan.ToJsonString());
     }

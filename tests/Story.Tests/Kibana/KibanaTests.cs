@@ -272,7 +272,7 @@ public sealed class KibanaTests : LabScenario
 
     private Task<string> LogInAsync(string account) => OpenAsync(account, async http =>
     {
-        var login = await File.ReadAllLinesAsync(Lab.At($".nuke/temp/quorum-test-kibana-{account}.txt"));
+        var login = File.ReadAllLines(Lab.At($".nuke/temp/quorum-test-kibana-{account}.txt"));
         using var form = new FormUrlEncodedContent([new("username", login[0].Split(' ')[1]), new("password", login[1].Split(' ')[1])]);
         using var answer = await http.PostAsync("/", form);
         return await answer.Content.ReadAsStringAsync();

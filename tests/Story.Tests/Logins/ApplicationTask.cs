@@ -28,7 +28,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
         var registered = await aws.Ecs.RegisterTaskDefinitionAsync(new()
         {
             Family = name,
-            ExecutionRoleArn = await AddRoleAsync(await File.ReadAllTextAsync($"{_folder}/../{policyOf ?? name}/policy.json")),
+            ExecutionRoleArn = await AddRoleAsync(File.ReadAllText($"{_folder}/../{policyOf ?? name}/policy.json")),
             NetworkMode = NetworkMode.Host,
             ContainerDefinitions =
             [
@@ -85,7 +85,7 @@ internal sealed class ApplicationTask(Lab lab, string name)
             {"Statement":[{"Effect":"Allow","Action":["sts:AssumeRole"],"Principal":{"Service":"ecs-tasks.amazonaws.com"}}]}
             """;
         var settings = lab.Settings;
-        var graph = JsonNode.Parse(await File.ReadAllTextAsync(Path.Combine(settings.LocalFolder, "applied-graph.json")))!;
+        var graph = JsonNode.Parse(File.ReadAllText(Path.Combine(settings.LocalFolder, "applied-graph.json")))!;
         Add("aws:iam/role:Role", new { name, assumeRolePolicy = trust });
         Add("aws:iam/rolePolicy:RolePolicy", new { role = name, policy });
         using var http = new LocalAccessKey(settings.LocalKeyFile).Client();

@@ -25,7 +25,7 @@ public sealed class OutsiderTests : LabScenario
     public async Task Outsider_QueriedFirst_IsTheOnlySlotThatIsOutAndCanBeWiped(string security, bool electsItself, string cause)
     {
         Lab.Copy.Configure(("ClusterSecurity", security));
-        await File.AppendAllTextAsync(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
+        File.AppendAllText(Lab.ConfigPath, "\ndiscovery.initial_state_timeout: 2s\n");
         await Lab.DeployAsync();
         var uuid = (await Lab.StatusAsync()).ClusterUuid;
         await FillAsync();
@@ -96,7 +96,7 @@ public sealed class OutsiderTests : LabScenario
             .Single(volume => $"{volume.Node["NodeId"]}" == id);
         node["ClusterUuid"] = "another";
         node["Voters"] = new JsonArray(electsItself ? id : "somebody");
-        await File.WriteAllTextAsync(file, node.ToJsonString());
+        File.WriteAllText(file, node.ToJsonString());
         File.Delete(Path.Combine(Path.GetDirectoryName(file)!, "cluster.json"));
         await new LocalUpCommand().RunOnAsync(Lab.Settings, Lab.Clock);
     }

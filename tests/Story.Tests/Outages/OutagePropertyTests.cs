@@ -79,7 +79,7 @@ public sealed class OutagePropertyTests
     /// <summary>Deploys a change that removes a login and restarts every node, and asserts that the outage makes it fail.</summary>
     private static async Task DeployInVainAsync(Lab lab, Outage outage, List<StruckSlot> slots, bool inARoll)
     {
-        await File.WriteAllTextAsync(lab.At(Users), Staying);
+        File.WriteAllText(lab.At(Users), Staying);
         lab.ConfigureRecovery("62mb");
         var hasBegun = false;
         if (!inARoll) Begin();

@@ -205,8 +205,8 @@ public sealed class OutageRecoveryTests : LabScenario
     {
         new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
         Directory.CreateDirectory(Lab.At("cluster"));
-        await File.WriteAllTextAsync(Lab.At("cluster/users.yml"), "ann:\n  application: true\n");
-        await File.WriteAllTextAsync(Lab.At("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
+        File.WriteAllText(Lab.At("cluster/users.yml"), "ann:\n  application: true\n");
+        File.WriteAllText(Lab.At("cluster/settings.yml"), "setting.of.a.later.version: 1\n");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
         var held = await Assert.ThrowsAnyAsync<StageException>(() => Lab.DeployAsync());

@@ -37,7 +37,7 @@ public sealed class BusyClusterTests : LabScenario
     [Fact]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
-        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
+        var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
         await SetAsync(Rebalancing, "none");
         await SetAsync(RecoveryRate, $"{await FillAsync(Moved) / MoveSeconds}b");
         await RequireThatACancelStopsOnlyTheMoveAsync();
@@ -59,7 +59,7 @@ public sealed class BusyClusterTests : LabScenario
         Assert.Contains("snapshot second did not save all shards, so the complete snapshot quorum-after-roll-", said);
         Assert.Matches("snapshot-age.*quorum-after-roll-", said);
 
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         await Lab.SendAsync("DELETE", $"/{Moved}");
         await SetAsync(RecoveryRate, null);
         await SetAsync(Rebalancing, null);

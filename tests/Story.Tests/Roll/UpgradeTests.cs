@@ -53,7 +53,7 @@ public sealed class UpgradeTests : LabScenario
         await WipeAsync();
 
         slot = await HaltAsync();
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         var (_, rolled) = await Lab.DeployAsync(Lab.By(deploy));
         Assert.Equal("completed", rolled.Report!.Outcome);
         Assert.Equal([slot], rolled.Report.Sets[0]);
@@ -93,7 +93,7 @@ public sealed class UpgradeTests : LabScenario
 
         async Task RestoreElsewhereAsync()
         {
-            var broken = await File.ReadAllTextAsync(Lab.ConfigPath);
+            var broken = File.ReadAllText(Lab.ConfigPath);
             var second = older with { Profile = "restored", ClusterName = "quorum-restored", LocalPort = RepositoryCopy.FreePort() };
             page.Take("./build.sh Deploy --profile restored");
             var command = page.Take(
@@ -101,7 +101,7 @@ public sealed class UpgradeTests : LabScenario
             Assert.Equal(command.Select(word => word.Replace("prod", "test")), printed.Single(each => each[0] == "RestoreData"));
             try
             {
-                await File.WriteAllTextAsync(Lab.ConfigPath, good);
+                File.WriteAllText(Lab.ConfigPath, good);
                 await Lab.DeployAsync(second);
                 await Lab.RestoreAsync(printed.Single(each => each[0] == "RestoreData"), second);
                 await Lab.SmokeAsync(second);
@@ -110,7 +110,7 @@ public sealed class UpgradeTests : LabScenario
             finally
             {
                 await new LocalDownCommand(Forget: true).RunOnAsync(second, Lab.Clock);
-                await File.WriteAllTextAsync(Lab.ConfigPath, broken);
+                File.WriteAllText(Lab.ConfigPath, broken);
             }
         }
 

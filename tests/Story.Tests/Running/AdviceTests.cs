@@ -93,7 +93,7 @@ public sealed class AdviceTests : LabScenario
     {
         const string file = ".nuke/temp/local/local/applied-graph.json";
         var tasks = await Lab.TasksAsync();
-        await File.WriteAllTextAsync(Lab.At(file), "{");
+        File.WriteAllText(Lab.At(file), "{");
         var refused = await RefusedAsync("stack's resources cannot be read", () => Lab.DeployAsync());
         Assert.Contains($"delete {file}", refused.WayOut.Replace("<profile>", "local"), StringComparison.Ordinal);
 
@@ -107,7 +107,7 @@ public sealed class AdviceTests : LabScenario
     [Fact]
     public async Task Rollback_HaltedByARule_FinishesWithThePrintedCommand()
     {
-        var (before, good) = (await Lab.TasksAsync(), await File.ReadAllTextAsync(Lab.ConfigPath));
+        var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
         Lab.ConfigureRecovery("61mb");
         await Lab.DeployAsync();
         var client = await Lab.ClientAsync();
@@ -117,7 +117,7 @@ public sealed class AdviceTests : LabScenario
         var run = await Lab.MustAsync(halted.Commands("Rollback")[0]);
 
         await client.DeleteIndexAsync("single", default);
-        await File.WriteAllTextAsync(Lab.ConfigPath, good);
+        File.WriteAllText(Lab.ConfigPath, good);
         Assert.Matches("Rollback +Changed", run.Output);
         Assert.Equal(Lab.Revisions(before), Lab.Revisions(await Lab.TasksAsync()));
     }

@@ -55,7 +55,7 @@ internal static class SavedImage
             await using var archive = new BufferedStream(saved);
             var files = await UnpackAsync(archive, folder.FullName, cancellation);
 
-            var manifest = await File.ReadAllBytesAsync(files["manifest.json"], cancellation);
+            var manifest = File.ReadAllBytes(files["manifest.json"]);
             var image = JsonNode.Parse(manifest)![0]!;
             List<FileContent> layers = [.. image["Layers"]!.AsArray().Select(layer => Content($"{layer}"))];
 

@@ -34,7 +34,7 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         return new(
             content.Json,
             File.Exists(known)
-            && (await File.ReadAllTextAsync(known, cancellation)).Split('\n') is [var identity, var digest, ..]
+            && File.ReadAllText(known).Split('\n') is [var identity, var digest, ..]
             && digest == content.Digest
                 ? identity
                 : null);
@@ -68,7 +68,7 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         async Task WriteAsync(string name, string text)
         {
             var file = Path.Combine(settings.LocalFolder, name);
-            await File.WriteAllTextAsync(file + ".new", text, cancellation);
+            File.WriteAllText(file + ".new", text);
             File.Move(file + ".new", file, overwrite: true);
         }
     }

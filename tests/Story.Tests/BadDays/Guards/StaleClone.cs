@@ -15,8 +15,8 @@ internal static class StaleClone
         lab.Set("SlotsPerZone", "2");
         lab.Set("Kibana", "true");
         Directory.CreateDirectory(lab.At("cluster/ingest"));
-        await File.WriteAllTextAsync(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
-        await File.WriteAllTextAsync(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
+        File.WriteAllText(lab.At("cluster/ingest/tidy.json"), """{"processors":[]}""");
+        File.WriteAllText(lab.At("cluster/users.yml"), "shop:\n  roles: [viewer]\n");
         lab.Commit("Grow");
         await lab.MustAsync("Deploy");
 
