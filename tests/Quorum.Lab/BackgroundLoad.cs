@@ -133,14 +133,13 @@ internal sealed class BackgroundLoad : IAsyncDisposable
         if (Model.CreateIndex(state.Master!, name, settings: managed) is not { } index) return;
 
         Count("rollover");
-        const string merging = """{"phase":"warm","action":"forcemerge","name":"segment-count"}""";
-        if (Model.PutDefinition(state.Master!, $"/_ilm/move/{index.Uuid}", merging) == UpdateOutcome.Done) Count("merge");
+        var merging = new LifecycleProgress("warm", "forcemerge", "segment-count", Date: 0);
+        if (Model.PutLifecycle(state.Master!, index, merging) == UpdateOutcome.Done) Count("merge");
 
         _rolled.Enqueue(index);
         if (_rolled.Count <= KeptRolled) return;
 
         var oldest = _rolled.Dequeue();
-        Model.PutDefinition(state.Master!, $"/_ilm/move/{oldest.Uuid}", json: null);
         if (Model.DeleteIndex(state.Master!, oldest.Name) == UpdateOutcome.Done) Count("deletion");
     }
 

@@ -30,6 +30,7 @@ internal static class ClusterSettings
         "cluster.routing.allocation.require.*",
         "cluster.routing.allocation.awareness.force.zone.values",
         "indices.recovery.max_bytes_per_sec",
+        LifecycleRunner.PollInterval,
     ];
 
     // These settings are stored without a warning, because a client cannot observe whether the simulator applies them.

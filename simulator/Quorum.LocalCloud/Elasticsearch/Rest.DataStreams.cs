@@ -24,7 +24,7 @@ public sealed partial class Rest
     internal static string? StreamOf(IndexState index) => index.Outline.IsOutsideStream ? null : StreamOf(index.Name);
 
     internal static string? StreamOf(string index) =>
-        index is ['.', ..] && BackingIndex().Match(index) is { Success: true } found ? found.Groups["stream"].Value : null;
+        index is ['.' or 's', ..] && BackingIndex().Match(index) is { Success: true } found ? found.Groups["stream"].Value : null;
 
     private static int Generation(IndexState backing) =>
         int.Parse(BackingIndex().Match(backing.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
@@ -121,9 +121,7 @@ public sealed partial class Rest
                 if (old == name)
                     throw RestError.Argument(
                         "rollover target is a [concrete index] but one of [alias,data_stream] was expected");
-                return IndicesWithAlias(state, name) is []
-                    ? AddBackingIndex(call, state, name)
-                    : RollAliasOver(call, state, name);
+                return RollOver(call, state, name, Target(state));
             },
             state => new
             {
@@ -136,8 +134,21 @@ public sealed partial class Rest
                 conditions = new { },
             });
 
-        IndexState Target(ClusterState state) => WriteIndex(state, name) ?? WriteIndexOfAlias(state, name);
+        IndexState Target(ClusterState state) => WriteIndexOf(state, name);
     }
+
+    /// <summary>Creates the next write index of an alias or a data stream, and records the rollover in the old one.</summary>
+    internal UpdateOutcome RollOver(RestCall call, ClusterState state, string name, IndexState old)
+    {
+        var outcome = IndicesWithAlias(state, name) is [] ? AddBackingIndex(call, state, name) : RollAliasOver(call, state, name);
+        if (outcome != UpdateOutcome.Done) return outcome;
+
+        var rolled = old.Outline with { Rollovers = new Dictionary<string, long> { [name] = Millis(model.Now) } };
+        return model.PutOutlines(call.Node, new Dictionary<string, IndexOutline> { [old.Name] = rolled });
+    }
+
+    /// <exception cref="RestError">The alias has no write index.</exception>
+    internal static IndexState WriteIndexOf(ClusterState state, string name) => WriteIndex(state, name) ?? WriteIndexOfAlias(state, name);
 
     /// <summary>Redirects a data stream write to the newest backing index. Writes to regular indices are returned unchanged.</summary>
     private static Write IntoStream(ClusterState? state, Write write)
@@ -158,6 +169,6 @@ public sealed partial class Rest
             : throw new RestError(400, "document_parsing_exception", $"data stream timestamp field [{Timestamp}] is missing");
     }
 
-    [GeneratedRegex(@"\A\.ds-(?<stream>.+)-\d{4}\.\d\d\.\d\d-(?<generation>[0-9]{6})\z")]
+    [GeneratedRegex(@"\A(shrink-.{4}-)?\.ds-(?<stream>.+)-\d{4}\.\d\d\.\d\d-(?<generation>[0-9]{6})\z")]
     private static partial Regex BackingIndex();
 }

@@ -28,7 +28,7 @@ public sealed partial class Rest
         "index.blocks.write",
         "index.blocks.read_only_allow_delete",
         "index.hidden",
-        // These settings only refer to a policy or a pipeline. Simulated nodes run neither.
+        // Simulated nodes run no pipelines. LifecycleRunner says when they run policies.
         "index.lifecycle.*", "index.default_pipeline", "index.final_pipeline",
     ];
 
@@ -181,6 +181,7 @@ public sealed partial class Rest
     private static bool IsUnknownSetting(RestCall call, string key)
     {
         var (major, minor) = (call.Node.Version.Major, call.Node.Version.Minor);
+        if (key == LifecycleRunner.Skip) return (major, minor) is ( < 8, _) or (8, < 19) or (9, 0);
         // If we have no list of settings for this exact version, an unlisted setting may still be valid.
         var knowsAll = KnownSettings.For(major, minor).Version == new Version(major, minor);
         return knowsAll ? !Vocabulary.IndexSettings.Has(key) : Vocabulary.IndexSettings.Meant(key) is not null;

@@ -52,10 +52,11 @@ public sealed partial class Rest
         var restored = new List<SnapshotIndex>();
         foreach (var index in content.Where(index => index.Name != SecurityDocuments.Index && !IsOfKibana(index.Name)))
         {
-            var stream = kept.Streams!.FirstOrDefault(each => each == StreamOf(index.Name) && IsChosen(wanted, each));
+            var memberOf = index.Outline is { IsOutsideStream: true } ? null : StreamOf(index.Name);
+            var stream = kept.Streams!.FirstOrDefault(each => each == memberOf && IsChosen(wanted, each));
             if (stream is null && !IsChosen(wanted, index.Name)) continue;
 
-            var name = stream is null
+            var name = stream is null || !index.Name.StartsWith(BackingPrefix, StringComparison.Ordinal)
                 ? Renamed(json, index.Name)
                 : BackingPrefix + Renamed(json, index.Name[BackingPrefix.Length..]);
             var today = state.Index(name);

@@ -103,6 +103,10 @@ public sealed partial class Rest
 
         new("GET", "/{index}/_ilm/explain", "indices:admin/ilm/explain", FromState(ExplainLifecycle), "only_managed expand_wildcards"),
         new("POST", "/_ilm/move/{index}", "cluster:admin/ilm/_move/post", Change(MoveToStep)),
+        new("POST", "/{index}/_ilm/remove", "indices:admin/ilm/remove_policy", RemovePolicyAsync),
+        new("GET", "/_ilm/status", "cluster:admin/ilm/operation_mode/get", FromState((_, state) => new { operation_mode = state.IlmMode })),
+        new("POST", "/_ilm/start", "cluster:admin/ilm/start", Change((call, _) => model.SetIlmMode(call.Node, "RUNNING"))),
+        new("POST", "/_ilm/stop", "cluster:admin/ilm/stop", Change(StopIlm)),
 
         new("GET", "/_slm/status", "cluster:admin/slm/status", FromState((_, state) => new { operation_mode = state.SlmMode })),
         new("POST", "/_slm/start", "cluster:admin/slm/start", Change((call, _) => model.SetSlmMode(call.Node, "RUNNING"))),

@@ -34,7 +34,7 @@ public sealed partial class Rest
             cluster_name = state.Name,
             cluster_uuid = state.Uuid,
             version = wants("version") ? state.Version : (long?)null,
-            state_uuid = wants("version") ? Identifiers.Base64Url((ulong)world.Epoch.UtcTicks, (ulong)model.Revision) : null,
+            state_uuid = wants("version") ? StateUuid(state) : null,
             master_node = wants("master_node") && model.HasMaster(call.Node) ? state.Master!.Id : null,
             nodes = wants("nodes")
                 ? state.Nodes.ToDictionary(node => node.Id, node => new
@@ -53,6 +53,12 @@ public sealed partial class Rest
                 : null,
             snapshots = wants("customs") ? new { snapshots = SnapshotsInState(state) } : null,
         };
+    }
+
+    private string StateUuid(ClusterState state)
+    {
+        var steps = state.Indices.Sum(index => index.LifecycleStepChanges);
+        return Identifiers.Base64Url((ulong)(world.Epoch.UtcTicks + steps), (ulong)model.Revision);
     }
 
     private IEnumerable<object> SnapshotsInState(ClusterState state) =>
@@ -92,6 +98,8 @@ public sealed partial class Rest
             state = index.Outline.IsClosed ? "close" : "open",
             aliases = index.Outline.Aliases.Keys,
             settings = call.Nest(AllSettings(index)),
+            ilm = LifecycleInState(index),
+            rollover_info = index.Outline.Rollovers?.ToDictionary(each => each.Key, each => new { time = each.Value }),
             primary_terms = ByShard(index, group => group.PrimaryTerm),
             in_sync_allocations = ByShard(index, group => group.InSync.Select(Identifiers.Allocation)),
         }),

@@ -47,6 +47,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
         _rest = new Rest(world, Model, _securities, files);
         var schedule = new SlmSchedule(world, Model, files);
         Model.MetadataChanged += schedule.Arm;
+        Model.MetadataChanged += new LifecycleRunner(world, Model, _rest).Arm;
         Model.ShardSnapshotFailed += files.NoteFailure;
         _listeners = new NodeListeners(world, _rest, _securities, Model.FailNode);
         Model.Changed += _rest.Wake;

@@ -160,6 +160,13 @@ public sealed partial class ClusterModel
         }
     }
 
+    /// <summary>Sets the mode of ILM to <c>RUNNING</c>, <c>STOPPING</c> or <c>STOPPED</c>.</summary>
+    public UpdateOutcome SetIlmMode(ElasticsearchNode via, string mode) => Update(via, state => state.IlmMode = mode);
+
+    /// <param name="progress">Null removes the index's progress.</param>
+    public UpdateOutcome PutLifecycle(ElasticsearchNode via, IndexState index, LifecycleProgress? progress) =>
+        Update(via, _ => index.Outline = index.Outline with { Lifecycle = progress });
+
     /// <summary>Keeps or (null) removes a template, lifecycle policy or ingest pipeline.</summary>
     public UpdateOutcome PutDefinition(ElasticsearchNode via, string path, string? json) => Update(via, state =>
     {

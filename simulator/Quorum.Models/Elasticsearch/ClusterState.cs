@@ -49,6 +49,8 @@ public sealed class ClusterState
     /// <summary><c>RUNNING</c> or <c>STOPPED</c>.</summary>
     public string SlmMode { get; internal set; } = "RUNNING";
 
+    public string IlmMode { get; internal set; } = "RUNNING";
+
     public IndexState? Index(string name)
     {
         foreach (var index in Indices) if (index.Name == name) return index;

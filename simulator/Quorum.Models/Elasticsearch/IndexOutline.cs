@@ -20,4 +20,20 @@ public sealed record IndexOutline
 
     /// <summary>The data stream lifecycle that applies to the index, as JSON, or null if there is none.</summary>
     public string? StreamLifecycle { get; init; }
+
+    /// <summary>How far ILM has come. A snapshot saves it, and it remains when only the policy's setting is removed.</summary>
+    public LifecycleProgress? Lifecycle { get; init; }
+
+    /// <summary>The alias or data stream that rolled over from this index, with the time in Unix milliseconds.</summary>
+    public IReadOnlyDictionary<string, long>? Rollovers { get; init; }
+}
+
+/// <param name="Date">The time from which the index's age counts, in Unix milliseconds.</param>
+public sealed record LifecycleProgress(string Phase, string Action, string Step, long Date)
+{
+    /// <summary>The JSON of the phase as it was when the index entered it. ILM finishes it even if the policy has changed.</summary>
+    public string? CachedPhase { get; init; }
+
+    /// <summary>The name of the index that a shrink creates.</summary>
+    public string? ShrinkTarget { get; init; }
 }

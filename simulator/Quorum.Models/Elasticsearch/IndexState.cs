@@ -24,7 +24,18 @@ public sealed class IndexState
     public IndexOutline Outline { get; internal set; } = IndexOutline.None;
 
     /// <summary>The step that a <see cref="LifecycleAction"/> has reached. It is not saved.</summary>
-    public (string Action, string Name)? LifecycleStep { get; set; }
+    public (string Action, string Name)? LifecycleStep
+    {
+        get;
+        set
+        {
+            if (field != value) LifecycleStepChanges++;
+            field = value;
+        }
+    }
+
+    /// <summary>How often <see cref="LifecycleStep"/> has changed. Clients must see each change as a new cluster state.</summary>
+    public int LifecycleStepChanges { get; private set; }
 
     /// <summary>The snapshot that it was restored from. Like the rest of a recovery's report, it is not saved.</summary>
     public string? RestoredFrom { get; set; }

@@ -18,6 +18,7 @@ internal static class RouteSamples
     public static readonly string[] LackedByTestNodes =
     [
         "/_xpack", "/_data_stream", "/_ilm/explain", "/_ilm/move", "/_execute", "/_slm/start", "/_slm/stop", "/_mount",
+        "/_ilm/remove", "/_ilm/status", "/_ilm/start", "/_ilm/stop",
         "PUT /_synonyms", "DELETE /_synonyms", // both need delete-by-query
     ];
 

@@ -1,0 +1,160 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>Carries out the steps of an index's cached phase. Only the steps that wait, or that change an index, are modelled.</summary>
+/// <param name="now">The time in Unix milliseconds.</param>
+internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState state, IndexState index, long now)
+{
+    public const string RolloverAlias = "index.lifecycle.rollover_alias", IndexingComplete = "index.lifecycle.indexing_complete";
+
+    private const string Leases = "wait-for-shard-history-leases";
+
+    private static readonly (string Action, string Step)[] InOrder =
+    [
+        ("rollover", "check-rollover-ready"),
+        ("allocate", "allocate"), ("allocate", "check-allocation"),
+        ("migrate", "migrate"), ("migrate", "check-migration"),
+        ("shrink", "branch-check-prerequisites"), ("shrink", Leases), ("shrink", "set-single-node-allocation"),
+        ("shrink", "check-shrink-allocation"), ("shrink", "shrunk-shards-allocated"),
+        ("forcemerge", "segment-count"),
+        ("delete", Leases), ("delete", "delete"),
+        ("complete", "complete"),
+    ];
+
+    private ElasticsearchNode Master => state.Master!;
+
+    public static LifecycleProgress First(LifecycleProgress at) => FirstAmong(InOrder, at);
+
+    /// <returns>The next step, or null if the index stays at this one.</returns>
+    public LifecycleProgress? Take(LifecycleProgress at, bool isPoll) => at.Step switch
+    {
+        "check-rollover-ready" when isPoll => RollOver(at),
+        Leases or "segment-count" when isPoll => Next(at),
+        "allocate" => Set(at, "index.number_of_replicas", $"{ActionsOf(at)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
+        "migrate" => Set(at, IndexState.TierSetting, at.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
+        "check-allocation" or "check-migration" when IsStarted(index) => Next(at),
+        "branch-check-prerequisites" => ShrinksToOneShard(at) ? Next(at) : Next(at with { Step = "shrunk-shards-allocated" }),
+        "set-single-node-allocation" when index.Shards[0].Primary.Node is { } node => Pin(at, node),
+        "check-shrink-allocation" when index.Shards.All(IsGathered) => Shrink(at),
+        "shrunk-shards-allocated" when state.Index(at.ShrinkTarget ?? "") is { } target && IsStarted(target) => Swap(at, target),
+        "delete" => Delete(),
+        _ => null,
+    };
+
+    private static JsonNode ActionsOf(LifecycleProgress at) => JsonNode.Parse(at.CachedPhase ?? "{}")!["actions"] ?? new JsonObject();
+
+    private static LifecycleProgress Next(LifecycleProgress at) =>
+        FirstAmong(InOrder.SkipWhile(step => step != (at.Action, at.Step)).Skip(1), at);
+
+    private static LifecycleProgress FirstAmong(IEnumerable<(string Action, string Step)> steps, LifecycleProgress at)
+    {
+        var actions = ActionsOf(at);
+        var (action, step) = steps.First(each => each.Action switch
+        {
+            "complete" => true,
+            "migrate" => at.Phase is "warm" or "cold" && $"{actions["migrate"]?["enabled"]}" != "false",
+            _ => actions[each.Action] is not null,
+        });
+        return at with { Action = action, Step = step };
+    }
+
+    private static bool IsStarted(IndexState each) => each.Shards.All(shard => shard.ActiveCopies == shard.Copies.Count);
+
+    private bool ShrinksToOneShard(LifecycleProgress at) =>
+        index.Shards.Length > 1 && $"{ActionsOf(at)["shrink"]!["number_of_shards"]}" == "1";
+
+    private bool IsGathered(ShardGroup shard) =>
+        shard.Copies.Exists(copy => copy.Active && copy.Node!.Id == index.Settings.GetValueOrDefault(LifecycleAction.Pin));
+
+    private LifecycleProgress? RollOver(LifecycleProgress at)
+    {
+        if ((Rest.StreamOf(index) ?? index.Settings.GetValueOrDefault(RolloverAlias)) is not { } series) return null;
+
+        // Elasticsearch does not look up the time of the rollover if this setting is already on, so the age starts again.
+        if (index.Settings.GetValueOrDefault(IndexingComplete) == "true") return Next(at with { Date = now });
+
+        try
+        {
+            var isMember = Rest.StreamOf(index) is not null || index.Outline.Aliases.ContainsKey(series);
+            if (isMember && Rest.WriteIndexOf(state, series) == index && IsFull(ActionsOf(at)["rollover"]!))
+                rest.RollOver(new(Master, new DefaultHttpContext().Request, "", default), state, series, index);
+        }
+        catch (RestError)
+        {
+            // ILM tries a failed rollover again at its next poll.
+        }
+
+        return index.Outline.Rollovers?.TryGetValue(series, out var time) == true
+            ? Set(at with { Date = time }, IndexingComplete, "true")
+            : null;
+    }
+
+    private bool IsFull(JsonNode limits)
+    {
+        var documents = Documents().Count();
+        var age = now - LifecycleRunner.Number(index, "index.creation_date");
+        var isOld = age >= TimeValue.Parse((string?)limits["max_age"])?.TotalMilliseconds;
+        var isLarge = long.TryParse($"{limits["max_docs"]}", out var most) && documents >= most;
+        return documents > 0 && (isOld || isLarge);
+    }
+
+    private IEnumerable<Document> Documents() =>
+        ClusterModel.Content([index])[0].Documents.SelectMany(shard => shard).Where(document => !document.Deleted);
+
+    private LifecycleProgress Pin(LifecycleProgress at, ElasticsearchNode node)
+    {
+        model.PutIndexSettings(Master, index, new Dictionary<string, string?>
+        {
+            [IndexState.WriteBlockSetting] = "true",
+            [IndexState.MostPerNodeSetting] = null,
+            [LifecycleAction.Pin] = node.Id,
+        });
+
+        // Elasticsearch's random ID has four characters, of which any can be a hyphen.
+        return Next(at with { ShrinkTarget = $"shrink-{now / 1000 % 4096:x3}--{index.Name}" });
+    }
+
+    private LifecycleProgress Shrink(LifecycleProgress at)
+    {
+        var settings = index.Settings.Where(setting => setting.Key != LifecycleAction.Pin).ToDictionary();
+        settings["index.creation_date"] = $"{now}";
+        var waiting = at with { Step = "is-shrunken-index" };
+        var outline = index.Outline with
+        {
+            Aliases = IndexOutline.None.Aliases,
+            IsOutsideStream = true,
+            Lifecycle = waiting,
+            Rollovers = null,
+        };
+        model.CreateIndex(Master, at.ShrinkTarget!, shards: 1, index.Replicas, settings, seed: [[.. Documents()]], outline: outline);
+        return Next(at);
+    }
+
+    private LifecycleProgress? Swap(LifecycleProgress at, IndexState target)
+    {
+        var isInStream = Rest.StreamOf(index) is not null;
+        var aliases = index.Outline.Aliases.ToDictionary();
+        if (!isInStream) aliases[index.Name] = "{}";
+
+        var outline = target.Outline with { Aliases = aliases, IsOutsideStream = !isInStream, Lifecycle = Next(at) };
+        model.PutOutlines(Master, new Dictionary<string, IndexOutline> { [target.Name] = outline });
+        model.DeleteIndex(Master, index.Name);
+        return null;
+    }
+
+    private LifecycleProgress? Delete()
+    {
+        var isWriteIndex = Rest.StreamOf(index) is { } stream && Rest.WriteIndexOf(state, stream) == index;
+        if (!isWriteIndex) model.DeleteIndex(Master, index.Name);
+        return null;
+    }
+
+    private LifecycleProgress Set(LifecycleProgress at, string setting, string value)
+    {
+        model.PutIndexSettings(Master, index, new Dictionary<string, string?> { [setting] = value });
+        return Next(at);
+    }
+}
