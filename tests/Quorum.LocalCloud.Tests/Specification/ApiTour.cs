@@ -148,6 +148,11 @@ internal sealed class ApiTour(RecordedCluster cluster)
              "next_step":{"phase":"delete","action":"delete","name":"delete"}}
             """);
         await cluster.SucceedAsync("GET", $"/{index},books/_ilm/explain");
+        await Call(() => Client.IlmProgressAsync(default));
+        await Call(() => Client.StopIlmAsync(default));
+        await Call(() => Client.IlmModeAsync(default));
+        await Call(() => Client.StartIlmAsync(default));
+        await Call(() => Client.RemoveIlmAsync([index], default));
         await Call(() => Client.RollOverAsync("events", default));
         await Call(() => Client.HasWritesUnderWayAsync(index, default));
         await Call(() => Client.StreamRetentionsAsync(default));

@@ -159,7 +159,7 @@ public sealed record IndexSettings(string Name, IReadOnlyDictionary<string, stri
     public bool IsOn(string setting) => this[setting] == "true";
 }
 
-/// <summary>An index that index lifecycle management is moving, from <c>_ilm/explain</c>.</summary>
+/// <summary>An index that index lifecycle management is moving, from the cluster state.</summary>
 public sealed record IlmStep(string Index, string? Action = null, string? Step = null);
 
 /// <param name="State"><c>SUCCESS</c>, <c>IN_PROGRESS</c>, <c>PARTIAL</c>, <c>FAILED</c>.</param>

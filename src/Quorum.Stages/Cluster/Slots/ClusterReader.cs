@@ -55,8 +55,7 @@ internal sealed class ClusterReader(
         var statsRead = Optional("disk", client.StatsAsync(cancellation)!);
         var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
         var snapshots = client.RunningSnapshotsAsync(cancellation);
-        var lifecycle = Optional("index lifecycle", client.IlmStepsAsync(cancellation));
-        await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots, lifecycle);
+        await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
         var ((health, reachedMaster), (layout, shards, gaveTable), settings) = (await healthRead, await tableRead, await settingsRead);
         var (nodes, total) = await nodesRead;
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
@@ -106,7 +105,7 @@ internal sealed class ClusterReader(
             Unsaved = Unsaved(await snapshots),
             Backups = [.. (await snapshots).Where(each => each is { IsBackup: true, HasFailures: false }).Select(each => each.Name)],
             UnsavedWithoutBackups = Unsaved([.. (await snapshots).Where(each => !each.IsBackup)]),
-            Shrinking = [.. (await lifecycle ?? []).Where(each => IlmWork.IsShrinking(each.Action, each.Step)).Select(each => each.Index)],
+            Shrinking = [.. layout.IlmSteps.Where(each => IlmWork.IsShrinking(each.Action, each.Step)).Select(each => each.Index)],
         };
     }
 

@@ -156,15 +156,6 @@ public sealed partial class ElasticsearchClient
     public async Task<IReadOnlyList<CertificateInfo>?> CertificatesAsync(CancellationToken cancellation) =>
         await GetIfKnownAsync<List<CertificateInfo>>("/_ssl/certificates", cancellation);
 
-    /// <returns>Managed indices with their present step; null when there is no index lifecycle management.</returns>
-    public async Task<IReadOnlyList<IlmStep>?> IlmStepsAsync(CancellationToken cancellation)
-    {
-        const string fields = "indices.*.index,indices.*.action,indices.*.step";
-        var wire = await GetIfKnownAsync<Dictionary<string, Dictionary<string, IlmStep>>>(
-            $"/*/_ilm/explain?only_managed=true&expand_wildcards=all&filter_path={fields}", cancellation);
-        return wire is null ? null : [.. (wire.GetValueOrDefault("indices") ?? []).Values];
-    }
-
     /// <summary>Asks every node at once whether it knows an elected master, and waits for none of them for long.</summary>
     /// <returns>What is wrong, in words; null when some node knows one.</returns>
     public async Task<string?> WhyAwayAsync(CancellationToken cancellation) => (await SurveyAsync(cancellation)).WhyAway;

@@ -8,7 +8,7 @@ namespace Quorum.Elasticsearch;
 /// <param name="StateUuid">Changes with every state that the master publishes.</param>
 /// <param name="Master">Name of the elected master's node.</param>
 /// <param name="Copies">The copies, sorted by index, by shard, with the primary first, and then by node.</param>
-/// <param name="Indices">The indices, with only their store type, <c>wait_for_active_shards</c> and allocation settings.</param>
+/// <param name="Indices">The indices, with only their store type, policy, <c>wait_for_active_shards</c> and allocation settings.</param>
 public sealed record ClusterLayout(
     string? StateUuid,
     string? Master,
@@ -21,6 +21,9 @@ public sealed record ClusterLayout(
     internal string? MasterId { get; init; }
 
     internal int NumberOfNodes { get; init; }
+
+    /// <summary>The step of each index that has a lifecycle policy.</summary>
+    internal IReadOnlyList<IlmStep> IlmSteps { get; init; } = [];
 
     internal IReadOnlyList<FailedCopy> Failed { get; init; } = [];
 
@@ -44,6 +47,7 @@ public sealed partial class ElasticsearchClient
     private const string WaitForActive = "index.write.wait_for_active_shards";
     private const string Placement = "index.routing.allocation";
     private const string MaxRetriesSetting = "index.allocation.max_retries";
+    private const string PolicySetting = "index.lifecycle.name";
     private const int DefaultRetries = 5;
     private const string VotingFields = "cluster_uuid,metadata.cluster_uuid,metadata.cluster_coordination";
 
@@ -51,6 +55,7 @@ public sealed partial class ElasticsearchClient
         + $"?filter_path=version,state_uuid,master_node,nodes.*.name,{VotingFields}"
         + $",{EachIndex}.in_sync_allocations,{EachIndex}.settings.{StoreType},{EachIndex}.settings.{WaitForActive}"
         + $",{EachIndex}.settings.{Placement},{EachIndex}.settings.{MaxRetriesSetting}"
+        + $",{EachIndex}.settings.{PolicySetting},{EachIndex}.ilm.action,{EachIndex}.ilm.step"
         + $",{EachCopy}.unassigned_info.failed_attempts,{EachCopy}.unassigned_info.failed_nodes"
         + $",{EachCopy}.unassigned_info.details,{EachCopy}.unassigned_info.allocation_status"
         + $",{EachCopy}.state,{EachCopy}.primary,{EachCopy}.node,{EachCopy}.relocating_node,{EachCopy}.allocation_id.id";
@@ -118,11 +123,16 @@ public sealed partial class ElasticsearchClient
             }
         }
 
+        // An index keeps its last step after the policy's setting is removed, but ILM no longer works on it.
+        var steps = indices
+            .Where(index => !string.IsNullOrEmpty(settings[index.Key].GetValueOrDefault(PolicySetting)))
+            .Select(index => new IlmStep(index.Key, index.Value.Ilm?.Action, index.Value.Ilm?.Step));
         var indexSettings = settings.Select(index => new IndexSettings(index.Key, index.Value));
         var master = NodeNameOf(state, state.MasterNode);
         return new(state.StateUuid, master, Voting(state), copies, inSync, [.. indexSettings])
         {
             Failed = failed,
+            IlmSteps = [.. steps],
             AwaitingData = awaitingData,
             PendingSearches = pendingSearches,
             MasterId = state.MasterNode,
@@ -205,5 +215,8 @@ public sealed partial class ElasticsearchClient
         Dictionary<string, WireIndex>? Indices = null);
 
     private sealed record WireIndex(
-        Dictionary<string, List<string>>? InSyncAllocations = null, JsonObject? Settings = null);
+        Dictionary<string, List<string>>? InSyncAllocations = null,
+        JsonObject? Settings = null,
+        WireIlm? Ilm = null,
+        Dictionary<string, WireRollover>? RolloverInfo = null);
 }
