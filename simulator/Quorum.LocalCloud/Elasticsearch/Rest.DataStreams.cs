@@ -23,8 +23,11 @@ public sealed partial class Rest
     /// <summary>Returns the name of the index's data stream, or null if the index is not a backing index.</summary>
     internal static string? StreamOf(IndexState index) => index.Outline.IsOutsideStream ? null : StreamOf(index.Name);
 
+    /// <remarks>If a stream is restored with a prefix, a shrunken backing index gets that prefix in front of its whole name.</remarks>
     internal static string? StreamOf(string index) =>
-        index is ['.' or 's', ..] && BackingIndex().Match(index) is { Success: true } found ? found.Groups["stream"].Value : null;
+        index.Contains(BackingPrefix, StringComparison.Ordinal) && BackingIndex().Match(index) is { Success: true } found
+            ? found.Groups["prefix"].Value + found.Groups["stream"].Value
+            : null;
 
     private static int Generation(IndexState backing) =>
         int.Parse(BackingIndex().Match(backing.Name).Groups["generation"].Value, CultureInfo.InvariantCulture);
@@ -169,6 +172,6 @@ public sealed partial class Rest
             : throw new RestError(400, "document_parsing_exception", $"data stream timestamp field [{Timestamp}] is missing");
     }
 
-    [GeneratedRegex(@"\A(shrink-.{4}-)?\.ds-(?<stream>.+)-\d{4}\.\d\d\.\d\d-(?<generation>[0-9]{6})\z")]
+    [GeneratedRegex(@"\A((?<prefix>.*)shrink-.{4}-)?\.ds-(?<stream>.+)-\d{4}\.\d\d\.\d\d-(?<generation>[0-9]{6})\z")]
     private static partial Regex BackingIndex();
 }

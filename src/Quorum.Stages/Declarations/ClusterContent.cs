@@ -92,7 +92,8 @@ internal sealed partial class ClusterContent
         var mayRemove = content.Receipts.Keys.Except(declared.Select(definition => definition.Id)).Any();
         var concernsIndices =
             declared.Any(each => IsShardLimit(each.Id) || (IsTemplate(each.Id) && !content.Has(each)));
-        if (mayRemove || concernsIndices) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
+        var addsAPolicy = declared.Any(each => each.Id.Kind == Kind.Ilm && !content.Stored.ContainsKey(each.Id));
+        if (mayRemove || concernsIndices || addsAPolicy) content.Indices.AddRange(await client.IndexSettingsAsync(cancellation));
 
         var changedKinds = declared.Where(each => !content.Has(each)).Select(each => each.Id.Kind).ToList();
         if (changedKinds.Contains(Kind.Slm)) await content.ReadRepositoriesAsync(client, cancellation);

@@ -1,6 +1,7 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Declarations;
 
@@ -66,11 +67,22 @@ internal sealed class IndexNeeds(ElasticsearchClient client, CancellationToken c
         {
             if (users is []) return;
 
-            warnings.Add(Problem.Warning(
-                $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}",
-                $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}, then run {Advice.Deploy}"));
+            var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}";
+            var declare = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
+            if (kind != Kind.Ilm)
+            {
+                warnings.Add(Problem.Warning(what, $"{declare}, then run {Advice.Deploy}"));
+                return;
+            }
+
+            Remedy check = $"{declare}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
+            var detach = LifecycleWarnings.Detaching("or, to keep these indices without a policy", users);
+            warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([check, detach])));
         }
     }
+
+    public static string DangerOfAPolicy(IEnumerable<string> users) =>
+        $"A new policy of that name may delete {RestoreSelection.Listed(users)} at once, because a restored index keeps its age";
 
     private async Task<List<string>> WithoutTemplateAsync(IEnumerable<string> streams)
     {

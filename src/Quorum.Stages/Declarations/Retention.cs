@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Declarations.Known;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots;
 
 namespace Quorum.Declarations;
 
@@ -48,13 +51,25 @@ internal static class Retention
         return Cuts(change.Id, change.Stored is null ? null : ValuesOf(change.Stored, present), after);
     }
 
+    /// <summary>Describes how a new policy would delete the indices that already name it, as restored indices can.</summary>
+    public static IEnumerable<string> CutsOfExisting(Change change, IEnumerable<IndexSettings> indices)
+    {
+        if (change is not { Verb: Verb.Create, Wanted: { } wanted } || change.Id.Kind != Kind.Ilm) return [];
+
+        var policy = JsonTree.Flat(wanted.Body);
+        var users = indices.Where(index => index[IlmSettings.Policy] == change.Id.Name).Select(index => index.Name).ToList();
+        if (users is [] || !Deletes(policy)) return [];
+
+        return [$"{LetsDelete(change.Id, policy)}, including the existing {RestoreSelection.Listed(users)}"];
+    }
+
     /// <param name="before">The definition's previous values, keyed by path, or null if the definition is new.</param>
     /// <inheritdoc cref="Cuts(Change, IReadOnlyDictionary{Id, Definition}, IReadOnlyDictionary{Id, Definition})"/>
     public static IEnumerable<string> Cuts(Id id, Dictionary<string, string>? before, Dictionary<string, string> after)
     {
-        // A new lifecycle policy deletes nothing until a template uses it, and that template is checked separately.
+        // A new lifecycle policy deletes nothing until a template or an index uses it, and both are checked separately.
         if (id.Kind == Kind.Ilm && (before is null || !Deletes(after))) return [];
-        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [$"let {id} delete indices after {after.GetValueOrDefault(DeleteAge, "0d")}"];
+        if (id.Kind == Kind.Ilm && !Deletes(before!)) return [LetsDelete(id, after)];
 
         // Choose between the wordings "set a retention" and "shorten a retention". A cluster setting always gets "shorten", because it had
         // a default value even before it was declared.
@@ -82,6 +97,9 @@ internal static class Retention
             values[path] = value;
         return values;
     }
+
+    private static string LetsDelete(Id id, Dictionary<string, string> policy) =>
+        $"let {id} delete indices after {policy.GetValueOrDefault(DeleteAge, "0d")}";
 
     private static bool Deletes(Dictionary<string, string> policy) =>
         policy.Keys.Any(path => path.StartsWith(DeleteAction, StringComparison.Ordinal));

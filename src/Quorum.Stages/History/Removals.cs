@@ -58,7 +58,7 @@ internal sealed class Removals(StageContext context)
             return
             [
                 .. from change in set.Changes
-                   from removal in Of(change, set)
+                   from removal in Of(change, set, content)
                    select removal with { IsDeclaredBy = Test(change), About = $"{change.Id}" },
             ];
 
@@ -79,7 +79,7 @@ internal sealed class Removals(StageContext context)
         }
     }
 
-    private static IEnumerable<Removal> Of(Change change, ChangeSet set)
+    private static IEnumerable<Removal> Of(Change change, ChangeSet set, ClusterContent content)
     {
         var name = $"{change.Id}";
         var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
@@ -94,7 +94,9 @@ internal sealed class Removals(StageContext context)
             Verb.Update when isOfAccess && hasOtherFile => new("change the permissions of", name) { IsOfAccess = true },
             _ => null,
         };
-        var cuts = Retention.Cuts(change, set.Before, set.After).Select(cut => new Removal(cut) { IsCut = true });
+        var cuts = Retention.Cuts(change, set.Before, set.After)
+            .Concat(Retention.CutsOfExisting(change, content.Indices))
+            .Select(cut => new Removal(cut) { IsCut = true });
         return removal is null ? cuts : cuts.Prepend(removal);
     }
 

@@ -20,7 +20,7 @@ internal sealed record DefinitionGap(IndexDescription Copy, IndexDescription Ori
     [
         "index.uuid", "index.history.uuid", "index.provided_name", OldState.Created, "index.number_of_shards", "index.version.*",
         "index.resize.*", "index.shrink.*", "index.routing.allocation.initial_recovery.*", "index.verified_*", "index.blocks.*",
-        MoveMark.Setting,
+        MoveMark.Setting, IlmSettings.ShrinkPin,
     ];
 
     /// <summary>The reduced replica count if this cluster has too few nodes for the original's replicas; otherwise null.</summary>

@@ -3,6 +3,7 @@ using Quorum.Foundation;
 using Quorum.Running;
 using Quorum.Running.Unfinished;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Moving;
 
@@ -77,7 +78,11 @@ internal sealed class GivingUp(CommandRun run, ElasticsearchClient client, MoveR
     private async Task<StageOutcome> KeepAsync(OpenMove move, List<IndexSettings> copies)
     {
         foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
-        await client.ChangeSettingsOfAsync(move.Indices, MoveMark.Release, run.Cancellation);
+
+        // The copies still have the old cluster's ILM progress, which a later policy would resume.
+        var release = MoveMark.Release;
+        release[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
+        await client.ChangeSettingsOfAsync(move.Indices, release, run.Cancellation);
         return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")
             .Warn("the old cluster's aliases, its lifecycle policies and any writes after the last snapshot were not copied");
     }

@@ -1,5 +1,6 @@
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
-using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Moving;
 
@@ -32,14 +33,16 @@ internal sealed class Handover(ElasticsearchClient client, MovePlan plan, Action
         if (aliases.Actions.Count > 0) await client.ChangeAliasesAsync(aliases.Actions, cancellation);
     }
 
-    public async Task AddPoliciesAsync(List<IndexSettings> copies)
+    /// <summary>Notes each original's policy on its copy. <see cref="RestoredLifecycles"/> attaches it if that is safe.</summary>
+    public async Task NotePoliciesAsync()
     {
-        var originals = plan.Originals.ConvertAll(index => index.Settings);
-        var managed = originals.Where(index => !string.IsNullOrEmpty(index[DefinitionGap.Policy]));
-        foreach (var names in managed.GroupBy(index => index[DefinitionGap.Policy], index => index.Name))
-            await client.ChangeSettingsOfAsync(names, new() { [DefinitionGap.Policy] = names.Key }, cancellation);
+        foreach (var names in plan.Originals.GroupBy(index => MarkFor(index.Settings), index => index.Name))
+            await client.ChangeSettingsOfAsync(names, LifecycleHold.OnlyMark(names.Key), cancellation);
 
-        if (managed.Any()) copies = [.. (await client.IndexSettingsAsync(cancellation)).IntersectBy(plan.Indices, index => index.Name)];
-        await new RestoredLifecycles(client, client.Clock, warn).SettleAsync(copies, cancellation);
+        static LifecycleMark MarkFor(IndexSettings original) => new()
+        {
+            Policy = original[IlmSettings.Policy] is { Length: > 0 } policy ? policy : null,
+            KeepsSkip = original.IsOn(IlmSettings.Skip),
+        };
     }
 }

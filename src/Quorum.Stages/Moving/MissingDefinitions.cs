@@ -54,6 +54,8 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
                 Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
+            else if (id.Kind == Kind.Ilm)
+                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}. {IndexNeeds.DangerOfAPolicy(users)}");
             else
                 Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}");
         }

@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Running;
 using Quorum.Secrets;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Moving;
 
@@ -36,15 +37,27 @@ internal sealed record MoveInCommand(
     /// Returns whether to record the failed run as unfinished work to resume. A run that Quorum's own checks refused is not recorded,
     /// because resuming it would only be refused again.
     /// </summary>
-    public override Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        Task.FromResult(failure is not MoveRefusedException);
+    public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
+        failure is not MoveRefusedException || await new LifecycleHold(await ClientAsync(run), run.Cancellation).IsOpenAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var client = await ClientAsync(run);
-        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).RunAsync(Confirm);
+        var lifecycles = new RestoredLifecycles(run, client);
+        try
+        {
+            var outcome = MoveGiveUp is not null
+                ? await new GivingUp(run, client, Request).RunAsync(Confirm)
+                : await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
 
-        return await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
+            // ILM gets the indices after the move has lifted its write blocks, which would also lift the block of a shrink.
+            return outcome.Warn(await lifecycles.SettleAsync());
+        }
+        catch (MoveRefusedException refusal) when (RestoredLifecycles.MaySettleAfter(run, refusal))
+        {
+            await lifecycles.TrySettleAsync();
+            throw;
+        }
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)

@@ -54,8 +54,17 @@ internal sealed record MovePlan(
     ];
 
     /// <summary>The selected open indices of the old cluster, whether or not the snapshot contains them.</summary>
-    public List<IndexDescription> Originals =>
-        [.. Old?.Indices.Values.Where(index => Request.Selects(index.Name) && !index.Definition.IsClosed) ?? []];
+    public List<IndexDescription> Originals
+    {
+        get
+        {
+            if (Old is null) return [];
+
+            var forms = new IndexForms(Old.Indices.Keys, index => Old.Primaries[index].Count());
+            var selected = Old.Indices.Values.Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, forms));
+            return [.. selected.Where(index => !index.Definition.IsClosed)];
+        }
+    }
 
     /// <summary>The selected indices that were created on the old cluster after the snapshot began.</summary>
     public List<string> NewerThanSnapshot => [.. Originals.Where(IsNewerThanSnapshot).Select(index => index.Name)];

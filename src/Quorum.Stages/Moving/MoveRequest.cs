@@ -2,6 +2,7 @@ using System.IO.Enumeration;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
 using Quorum.Snapshots.Restore;
 
 namespace Quorum.Moving;
@@ -67,10 +68,16 @@ internal sealed record MoveRequest(
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
-    public bool Selects(string name) =>
-        RestoreSelection.IsUserData(name)
-        && Indices.Any(pattern => Matches(pattern, name))
-        && !Except.Any(pattern => Matches(pattern, name));
+    public bool Selects(string name)
+    {
+        var firstName = IndexForms.FirstName(name);
+        return RestoreSelection.IsUserData(firstName) && Indices.Any(Means) && !Except.Any(Means);
+
+        bool Means(string pattern) => Matches(pattern, name) || Matches(pattern, firstName);
+    }
+
+    /// <summary>Returns whether ILM was still building the index from another one that is moved.</summary>
+    public bool IsDuplicate(string index, IndexForms forms) => forms.SourceOf(index) is { } source && Selects(source);
 
     /// <summary>
     /// Returns whether <c>--move-except</c> lists the alias by its exact name. Wildcards in that option apply only to indices.
@@ -81,7 +88,8 @@ internal sealed record MoveRequest(
     public List<string> NamesIn(SnapshotContent snapshot)
     {
         var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));
-        var names = indices.Select(index => RestoreSelection.StreamOf(index) ?? index);
+        var forms = IndexForms.In(snapshot);
+        var names = indices.Where(index => !IsDuplicate(index, forms)).Select(index => RestoreSelection.StreamOf(index) ?? index);
         return [.. names.Distinct().Where(Selects).Order(StringComparer.Ordinal)];
     }
 

@@ -184,7 +184,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         await Moved.DeleteAsync(plan.Expired);
         var handover = new Handover(client, plan, Warn, run.Cancellation);
         await handover.AddAliasesAsync();
-        await handover.AddPoliciesAsync(copies);
+        await handover.NotePoliciesAsync();
 
         await Moved.NoteLiftedBlocksAsync(plan);
         await run.Work.RecordGoalAsync($"{Release}{copies.Count}");

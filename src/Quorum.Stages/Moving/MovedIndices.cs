@@ -1,8 +1,8 @@
 using System.Net;
-using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Moving;
 
@@ -128,16 +128,19 @@ internal sealed class MovedIndices(
     /// </summary>
     private async Task<List<Obstacle>> StartAsync(MovePlan plan, string[] names)
     {
+        var bringsPolicies = request.IsLast && plan.Old is null;
         var order = new RestoreOrder(names)
         {
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
-            Ignored = request.IsLast && plan.Old is null ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
+            Ignored = bringsPolicies ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases)
         {
             StaysReadOnly = plan.StaysReadOnly(names[0]),
         };
-        var settings = new JsonObject { [MoveMark.Setting] = $"{mark}", [MoveMark.Block] = "true" };
+        var settings = bringsPolicies ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Site, LifecycleMark.Blank) : [];
+        settings[MoveMark.Setting] = $"{mark}";
+        settings[MoveMark.Block] = "true";
         try
         {
             await client.RestoreAsync(source.Repository.Name, plan.Snapshot.Snapshot, order with { Settings = settings }, cancellation);

@@ -1,8 +1,10 @@
 using System.Globalization;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Running;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Moving;
 
@@ -24,6 +26,7 @@ internal sealed class RoundObstacles(MovePlan plan)
             .. replaced.Select(WhyNotReplaced).OfType<Obstacle>(),
             .. originals.SelectMany(index => IncompatibilitiesOf(index.Settings)),
             .. Unexplained(),
+            .. PresentInOtherForms(),
         ];
 
         var others = plan.Pending.Except(obstacles.Select(obstacle => obstacle.Index)).ToList();
@@ -78,6 +81,16 @@ internal sealed class RoundObstacles(MovePlan plan)
             : null;
     }
 
+    private IEnumerable<Obstacle> PresentInOtherForms()
+    {
+        var live = Site.FormsByFirstName();
+        return
+            from index in plan.Indices.Except(Site.Names)
+            from form in live[IndexForms.FirstName(index)]
+            where plan.MarkOf(form) is null
+            select new Obstacle(index, $"it already exists on this cluster as {form}", Obstacle.Delete(form));
+    }
+
     private static Remedy BlockAgain(string index) =>
         $"add the write block again: {Superuser.Curl("PUT", $"/{Uri.EscapeDataString(index)}/_block/write")}";
 
@@ -91,7 +104,7 @@ internal sealed class RoundObstacles(MovePlan plan)
         if (old.IsMounted)
             yield return new(old.Name, "it is a searchable snapshot, whose data is in another repository", Obstacle.Reindex);
 
-        foreach (var filter in Site.DeadFilters(old))
+        foreach (var filter in Site.DeadFilters(old).Except([IlmSettings.ShrinkPin]))
             yield return new(old.Name, $"no node matches {filter}: {old[filter]}", Obstacle.AddNodes);
 
         // Leave out the index sizes, so that this checks only for a missing data tier and not for disk space.

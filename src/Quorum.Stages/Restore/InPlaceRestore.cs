@@ -55,7 +55,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
     {
         if (plan.Damaged.Count == 0 || session.Run.Settings.Consent.Confirms(confirm)) return;
 
-        var shards = RestoreSelection.Listed(plan.Damaged.Select(index => $"{index}"));
+        var shards = Words.List(plan.Damaged.Select(index => $"{index}"));
         var refusing = plan.Damaged.Where(index => index.Stream is null).Select(index => index.Name).ToList();
         var stopped = refusing is [] ? "" : $", and the clients that write to {RestoreSelection.Listed(refusing)} are stopped";
         throw new StageException(

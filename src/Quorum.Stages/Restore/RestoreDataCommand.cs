@@ -11,7 +11,9 @@ using Quorum.Roll;
 using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Running.Unfinished;
+using Quorum.Secrets;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
 using Quorum.Snapshots.Restore;
 
 namespace Quorum.Restore;
@@ -68,17 +70,26 @@ internal sealed record RestoreDataCommand(
 
     /// <summary>
     /// Returns true if the user must run the failed restore again to finish it. That is only the case if the restore had begun to replace
-    /// the cluster state. Unfinished repairs of lost shards are tracked separately.
+    /// the cluster state, or if ILM still waits for it. Unfinished repairs of lost shards are tracked separately.
     /// </summary>
     public override async Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
+        await HasBegunToReplaceStateAsync(run) || await new LifecycleHold(await AdminAsync(run), run.Cancellation).IsOpenAsync();
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
         var declarations = ReplacesState ? new ClusterDeclarations(run.Context) : null;
 
-        return await WithPlanAsync(run, cluster, changes: true, ConfirmedAsync);
+        try
+        {
+            return await WithPlanAsync(run, cluster, changes: true, ConfirmedAsync);
+        }
+        catch (StageException failure) when (RestoredLifecycles.MaySettleAfter(run, failure))
+        {
+            // An unfinished restore of the state keeps its hold, because the policies of cluster/ are not in place yet.
+            if (!await HasBegunToReplaceStateAsync(run)) await new RestoredLifecycles(run, await AdminAsync(run)).TrySettleAsync();
+            throw;
+        }
 
         async Task<StageOutcome> ConfirmedAsync(RestoreSession session, InPlaceRestore inPlace, RestorePlans? plans)
         {
@@ -93,6 +104,9 @@ internal sealed record RestoreDataCommand(
                 return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
             });
 
+            // ILM gets the indices last: they are verified, and cluster/ has replaced the snapshot's policies.
+            outcome = outcome.Warn(await new RestoredLifecycles(run, session.Client).SettleAsync());
+            await session.ClearRecordAsync();
             inPlace.RequireAllRepaired();
             plans.RequireAllSaved(session.Repository);
 
@@ -102,6 +116,11 @@ internal sealed record RestoreDataCommand(
             return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
         }
     }
+
+    private async Task<bool> HasBegunToReplaceStateAsync(CommandRun run) => ReplacesState && await RestoreSession.IsOpenAsync(run, Request);
+
+    private static async Task<ElasticsearchClient> AdminAsync(CommandRun run) =>
+        await (await run.ClusterAsync()).ClientAsync(ClusterUse.Admin, run.Cancellation);
 
     /// <summary>
     /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
@@ -194,9 +213,10 @@ internal sealed record RestoreDataCommand(
     private async Task<StageOutcome> OnlyRepairAsync(RestoreSession session, InPlaceRestore inPlace)
     {
         await inPlace.RunAsync();
+        foreach (var warning in await new RestoredLifecycles(session.Run, session.Client).SettleAsync()) session.Warn(warning);
         await session.ClearRecordAsync();
         inPlace.RequireAllRepaired();
-        if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore");
+        if (inPlace.Results is []) return StageOutcome.Unchanged(Name, "nothing is left to restore").With([.. session.Warnings]);
 
         return StageOutcome.Changed(Name, string.Join("; ", inPlace.Results), ("Snapshot", inPlace.Plan.Snapshots))
             .With([.. session.Warnings]);
@@ -228,8 +248,8 @@ internal sealed record RestoreDataCommand(
         if (shown.Count < proofs.Count) run.Output.Say($"and {proofs.Count - shown.Count} more indices");
 
         await WarnOfAMoveAsync(session, proofs);
-        await session.FinishAsync(plans);
-        RequireProved(proofs, record);
+        await session.AwaitReplicasAsync(plans);
+        await RequireProvedAsync(session, proofs, record);
         if (record.Undo is not null)
             run.Output.Say($"The global state and feature states from before the restore are kept in snapshot {record.Undo}");
 
@@ -276,11 +296,13 @@ internal sealed record RestoreDataCommand(
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);
 
-    private static void RequireProved(IEnumerable<RestoreProof> proofs, RestoreRecord record)
+    private static async Task RequireProvedAsync(RestoreSession session, IEnumerable<RestoreProof> proofs, RestoreRecord record)
     {
         var wrong = proofs.Where(proof => proof.Fails).Select(proof => proof.Index).ToList();
         if (wrong.Count == 0) return;
 
+        // Another run would find the same difference, so the restore does not stay unfinished.
+        await session.ClearRecordAsync();
         throw new StageException(
             $"These indices were restored, but differ from the checksums in snapshot {record.Snapshot}: "
                 + $"{RestoreSelection.Listed(wrong)}.",

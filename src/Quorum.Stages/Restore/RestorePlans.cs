@@ -37,7 +37,7 @@ internal sealed record RestorePlans(
     {
         if (!Replaced.IsEmpty && !consent.ConfirmsThisRun(confirm))
             throw new StageException(
-                $"Nothing was changed: the restore needs confirmation, because {RestoreSelection.Listed(Replaced.Names)} "
+                $"Nothing was changed: the restore needs confirmation, because {Words.List(Replaced.Names)} "
                     + "would be deleted first.",
                 $"if you do not need the current data in these indices, and their writers are stopped, confirm: {consent.Confirming}");
 

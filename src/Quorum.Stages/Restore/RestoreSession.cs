@@ -5,9 +5,11 @@ using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Running;
+using Quorum.Running.Unfinished;
 using Quorum.Secrets;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 using Quorum.Snapshots.Repair;
 using Quorum.Snapshots.Restore;
 
@@ -165,18 +167,25 @@ internal sealed class RestoreSession
         if (Logins is not null && !await Logins.IsIndexUnavailableAsync(Cancellation))
             record = record with { WorkingKeys = await Keys!.NoteAsync(Cancellation) };
 
+        foreach (var abandoned in Run.Work.HandledAs(WorkHandling.Drops).Where(_ => _request.IsWholeCluster))
+            _stored = _stored?.Without(KeyOfFullRestore(abandoned));
+
         await SaveAsync(record);
         return record;
     }
 
-    /// <summary>Waits for the replicas, and removes the restore from the unfinished restores in SSM.</summary>
-    public async Task FinishAsync(RestorePlans plans)
+    private string KeyOfFullRestore(WorkRecord work)
+    {
+        var request = RestoreRequest.Read(work.ValueOf("--restore-snapshot"), from: work.ValueOf("--restore-from"));
+        if (work.ValueOf("--restore-before") is { } time) request = request with { Before = PastedTime.Parse(time) };
+        return $"{ClusterUuid} {request.Key}";
+    }
+
+    public async Task AwaitReplicasAsync(RestorePlans plans)
     {
         var restored = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As);
         var whyYellow = await Watch.ReplicasAsync(restored, Cancellation);
         if (whyYellow is not null) Warn(whyYellow);
-
-        await ClearRecordAsync();
     }
 
     public async Task ClearRecordAsync()
@@ -194,11 +203,13 @@ internal sealed class RestoreSession
         if (Record is not null) Record = Record with { Refilling = [] };
     }
 
-    /// <summary>Returns the persistent settings that decide where shards may go.</summary>
+    /// <summary>Returns the persistent settings that decide where shards may go, and the one that says to start ILM again.</summary>
     public async Task<Dictionary<string, string>> PlacementAsync()
     {
         var settings = await Client.SettingsAsync(Cancellation);
-        return settings.Persistent.Where(setting => RestoreRecord.IsPlacement(setting.Key)).ToDictionary();
+        return settings.Persistent
+            .Where(setting => RestoreRecord.IsPlacement(setting.Key) || setting.Key == LifecycleHold.FormerMode)
+            .ToDictionary();
     }
 
     public Task SaveAsync(RestoreRecord record) => WriteAsync(record.Before(_stored?.Without(Key)));

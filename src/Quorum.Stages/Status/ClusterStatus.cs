@@ -68,6 +68,12 @@ public sealed record ClusterStatus(
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal OpenMove? Move { get; init; }
 
+    /// <summary>What restores have left behind in ILM. Only <c>Status</c> reads it, and not in a red cluster.</summary>
+    internal IReadOnlyList<Problem> IlmProblems { get; init; } = [];
+
+    [JsonInclude]
+    internal IReadOnlyList<string> IlmWarnings => [.. IlmProblems.Select(problem => problem.What)];
+
     /// <summary>The slots on Spot instances. Only <c>Status</c> reads them.</summary>
     [JsonInclude]
     internal IReadOnlyList<string> OnSpot { get; init; } = [];

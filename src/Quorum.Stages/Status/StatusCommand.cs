@@ -15,6 +15,7 @@ using Quorum.Running;
 using Quorum.Running.Unfinished;
 using Quorum.Secrets;
 using Quorum.Smoke;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Status;
 
@@ -120,14 +121,17 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         return status with { Endings = expiries.All, Errors = [.. status.Errors, .. expiries.Unread] };
     }
 
-    private static async Task<ClusterStatus> WithMoveAsync(ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
+    private static async Task<ClusterStatus> WithRestoresAsync(
+        ClusterStatus status, ProvisionedCluster cluster, CancellationToken cancellation)
     {
         if (status.Health is not (HealthStatus.Green or HealthStatus.Yellow)) return status;
 
         try
         {
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
-            return status with { Move = OpenMove.Among(await client.IndexSettingsAsync(cancellation)) };
+            var indices = await client.IndexSettingsAsync(cancellation);
+            var warnings = await new LifecycleWarnings(client, cancellation).ReadAsync(indices);
+            return status with { Move = OpenMove.Among(indices), IlmProblems = warnings };
         }
         catch (ElasticsearchException unread)
         {
@@ -169,7 +173,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
                 var status = await cluster.Status.ReadAsync(run.Cancellation, room: room);
                 status = status with { Deployed = run.Results.Of<DeployedStatus>()?.Text };
                 status = await WithExpiriesAsync(status, cluster, run.Cancellation);
-                status = await WithMoveAsync(status, cluster, run.Cancellation);
+                status = await WithRestoresAsync(status, cluster, run.Cancellation);
                 status = await WithSpotAsync(status, cluster, run.Cancellation);
                 return await LossInStatus.AddAsync(status, run.Context, run.Cancellation);
             }

@@ -99,6 +99,12 @@ public static class StatusView
             if (status.Problem is null) lines.AddRange(SpotSlots.NextStep.Select(Step));
         }
 
+        foreach (var warning in status.IlmProblems)
+        {
+            lines.Add($"warning: {warning.What}");
+            if (status.Problem is null) lines.AddRange(warning.Remedy.Select(Step));
+        }
+
         if (status.Move is { } move)
         {
             // An arrow marks a recommended next step. The commands that abandon the migration are optional, so they get no arrow.

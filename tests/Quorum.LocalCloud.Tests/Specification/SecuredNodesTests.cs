@@ -49,6 +49,10 @@ public sealed class SecuredNodesTests
 
         Assert.Equal(["old"], await ShrinkingAsync());
 
+        // The cluster state still has the step, but ILM has let go of the index.
+        await cluster.SucceedAsync("PUT", "/old/_settings", """{"index.lifecycle.name":null}""");
+        Assert.Empty(await ShrinkingAsync());
+
         async Task<IEnumerable<string>> ShrinkingAsync() =>
             (await new ClusterReader(client, goal, [], new ShardTable(), DateTimeOffset.UtcNow).ReadAsync(default)).Shrinking;
     }

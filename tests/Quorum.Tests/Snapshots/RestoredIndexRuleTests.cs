@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using CsCheck;
-using Quorum.Elasticsearch;
 using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Tests.Snapshots;
 
@@ -62,19 +62,15 @@ public sealed class RestoredIndexRuleTests
     }
 
     [Theory]
-    [InlineData(false, 1, "logs-1", "Nothing")]
-    [InlineData(false, 40, "logs-1", "RollsOver")]
-    [InlineData(false, 1, "logs-2", "Stalls")]
-    [InlineData(false, 40, "logs-1 logs-2", "IsDeleted")]
-    [InlineData(true, 29, "logs-2", "Nothing")]
-    [InlineData(true, 30, "logs-2", "IsDeleted")]
-    public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(bool rolled, int days, string series, string fate)
+    [InlineData("WriteIndex", 1, "Nothing")]
+    [InlineData("WriteIndex", 40, "RollsOver")]
+    [InlineData("Outside", 1, "Stalls")]
+    [InlineData("RolledOver", 40, "IsDeleted")]
+    [InlineData("RolledOver", 29, "Nothing")]
+    [InlineData("RolledOver", 30, "IsDeleted")]
+    public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(string place, int days, string fate)
     {
-        var settings = new Dictionary<string, string>();
-        if (rolled) settings["index.lifecycle.indexing_complete"] = "true";
-        var index = new IndexSettings("logs-1", settings);
-
-        var found = LifecycleRule.FateOf(index, JsonNode.Parse(Phases), TimeSpan.FromDays(days), series.Split(' '));
+        var found = LifecycleRule.FateOf(Enum.Parse<SeriesPlace>(place), JsonNode.Parse(Phases), TimeSpan.FromDays(days));
 
         Assert.Equal(fate, $"{found}");
     }

@@ -13,6 +13,8 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
 
     public override string Address => node.GetLeftPart(UriPartial.Authority);
 
+    public Lab Lab => own;
+
     public override PlainClient Client => client;
 
     protected override string BucketPath => $"{TaskDefinitionSpec.ContainerSnapshotPath}/{Bucket}";

@@ -43,6 +43,7 @@ internal static class AllEndToEndTests
         .. On(Nodes(3, Lab.NextMajor), MoveTests.Into9),
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateEndToEnd.All),
+        .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
         .. On(Nodes(3).With(("InfraOptions", BackedUp.Options)), LostRegionTests.Trials),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
         .. On(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),

@@ -19,6 +19,8 @@ internal static class Overlaps
 
     public static bool CoversTheRestore(Advice arriving, WorkRecord earlier)
     {
+        if (IsFullRestore(WorkOption.Of(arriving))) return IsFullRestore(earlier.Options);
+
         var begun = earlier.ValueOf(Indices)?.Split('+');
         if (begun is null || earlier.ValueOf("--restore-features") is not null) return false;
 
@@ -55,6 +57,9 @@ internal static class Overlaps
         var removes = ValueOf(arriving, LoginAction) == "remove";
         return IsTheSameLogin(arriving, earlier) && (removes || !IsOfARotation(earlier.ValueOf(LoginAction)));
     }
+
+    private static bool IsFullRestore(IReadOnlyList<WorkOption>? options) =>
+        options?.All(option => option.Name is not (Indices or "--restore-features" or "--restore-prefix")) == true;
 
     private static bool IsOfARotation(string? action) => action is "rotate" or "retire";
 

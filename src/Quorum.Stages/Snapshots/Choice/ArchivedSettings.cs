@@ -9,7 +9,7 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal static class ArchivedSettings
 {
-    private const string Prefix = "archived.", ReadOnly = "index.blocks.read_only";
+    private const string Prefix = "archived.";
 
     public static async Task ClearAsync(
         ElasticsearchClient client, IEnumerable<IndexSettings> indices, Action<string> warn, CancellationToken cancellation)
@@ -17,13 +17,8 @@ internal static class ArchivedSettings
         var affected = indices.Where(index => NamesIn(index).Any()).ToList();
         if (affected.Count == 0) return;
 
-        foreach (var names in affected.GroupBy(index => index.IsOn(ReadOnly), index => index.Name))
-        {
-            // A read-only index only accepts a settings update that includes the read-only block itself.
-            var change = new JsonObject { [$"{Prefix}*"] = null };
-            if (names.Key) change[ReadOnly] = true;
-            await client.ChangeSettingsOfAsync(names, change, cancellation);
-        }
+        var changes = affected.Select(index => (index, new JsonObject { [$"{Prefix}*"] = null }));
+        await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
 
         var settings = RestoreSelection.Listed(affected.SelectMany(NamesIn).Distinct());
         var changed = RestoreSelection.Listed(affected.Select(index => index.Name));

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 
 namespace Quorum.Snapshots.Choice;
@@ -28,8 +29,21 @@ internal static class ReadOnlyBlock
         }
     }
 
+    /// <summary>Changes settings without lifting the block. Indices with the same change share a request.</summary>
+    public static async Task ChangeSettingsAsync(
+        ElasticsearchClient client, IEnumerable<(IndexSettings Index, JsonObject Change)> changes, CancellationToken cancellation)
+    {
+        foreach (var alike in changes.GroupBy(each => (IsBlocked: each.Index.IsOn(Setting), each.Change.ToJsonString())))
+        {
+            // A read-only index only accepts a settings update that includes the read-only block itself.
+            var change = alike.First().Change;
+            if (alike.Key.IsBlocked) change[Setting] = true;
+            await client.ChangeSettingsOfAsync(alike.Select(each => each.Index.Name), change, cancellation);
+        }
+    }
+
     /// <param name="value">Null removes the setting.</param>
-    public static Task SetAsync(
+    private static Task SetAsync(
         ElasticsearchClient client,
         IndexSettings index,
         string setting,

@@ -65,8 +65,9 @@ internal sealed class RestoredAliases(
     {
         try
         {
-            var blocked = order with { Settings = new() { [WriteBlock] = true } };
-            await RestoreAsync(HoldsWrites ? blocked : order, cancellation);
+            var blocking = order.Settings?.DeepClone().AsObject() ?? [];
+            blocking[WriteBlock] = true;
+            await RestoreAsync(HoldsWrites ? order with { Settings = blocking } : order, cancellation);
         }
         catch (ElasticsearchException refused) when (IsForAnAlias(refused) && order.Names.Count == 1)
         {

@@ -27,7 +27,10 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
 
         var candidates = RestoreSelection.Candidates(all, request, oldest);
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
-        var bySnapshot = names.ToLookup(name => candidates.Find(snapshot => HasCompleteCopy(snapshot, name)));
+
+        // An exact name wins over the downsample that a wildcard has found for the same index.
+        names.RemoveAll(name => IndexForms.IsDownsampled(name) && patterns.Contains(IndexForms.FirstName(name)));
+        var bySnapshot = names.ToLookup(name => BestAmong(candidates, name));
 
         var parts = candidates
             .Where(bySnapshot.Contains)
@@ -60,7 +63,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (request.IsWholeCluster) return true;
 
         var names = RestoreSelection.Patterns(request).SelectMany(pattern => NamesFor(pattern, best, all));
-        return names.All(name => best.Exists(snapshot => HasCompleteCopy(snapshot, name)))
+        return names.All(name => best.Exists(snapshot => HasAllDocuments(snapshot, name)))
             && (request.Features is [] || best.Exists(HasFeatures));
 
         bool HasFeatures(SnapshotContent snapshot) => snapshot.State == "SUCCESS"
@@ -73,7 +76,27 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     public static SnapshotContent? Best(IReadOnlyList<SnapshotContent> all, string name, ElasticsearchVersion oldest) =>
         RestoreSelection.Candidates(all, RequestFor(name), oldest)
             .OrderBy(snapshot => ElasticsearchVersion.Parse(snapshot.Version) > oldest)
-            .FirstOrDefault(snapshot => HasCompleteCopy(snapshot, name));
+            .FirstOrDefault(snapshot => HasAllDocuments(snapshot, name));
+
+    /// <summary>Prefers an older snapshot with the raw documents to a newer one with only their downsample.</summary>
+    private static SnapshotContent? BestAmong(List<SnapshotContent> candidates, string name) =>
+        candidates.Find(snapshot => HasAllDocuments(snapshot, name))
+        ?? candidates.Find(snapshot => HasCompleteCopy(snapshot, FormIn(snapshot, name)));
+
+    private static bool HasAllDocuments(SnapshotContent snapshot, string name)
+    {
+        var form = FormIn(snapshot, name);
+        return HasCompleteCopy(snapshot, form) && (form == name || !IndexForms.IsDownsampled(form));
+    }
+
+    /// <summary>Returns the name under which the snapshot has the index, which ILM may have renamed.</summary>
+    private static string FormIn(SnapshotContent snapshot, string name)
+    {
+        if (snapshot.DataStreams.Contains(name) || snapshot.Indices.Contains(name)) return name;
+
+        var similar = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
+        return IndexForms.In(similar).InUse(name) ?? name;
+    }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
     {
@@ -98,7 +121,14 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             .TakeWhile(snapshot => !ReferenceEquals(snapshot, full))
             .Where(snapshot => !FullSnapshots.IsScratch(snapshot.Snapshot))
             .DistinctBy(snapshot => FullSnapshots.PolicyOf(snapshot) ?? snapshot.Snapshot);
-        var names = newerParts.Append(full).OfType<SnapshotContent>().SelectMany(Matching).ToList();
+        var names = new List<string>();
+        foreach (var snapshot in newerParts.Append(full).OfType<SnapshotContent>())
+        {
+            // An older snapshot may have an earlier form of the same index.
+            var inNewer = names.Select(IndexForms.FirstName).ToHashSet();
+            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexForms.FirstName(name))));
+        }
+
         if (names.Count > 0) return names;
 
         return candidates.Select(Matching).FirstOrDefault(matching => matching.Count > 0) ?? [pattern];
@@ -113,7 +143,11 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
                 Indices = [.. snapshot.Indices.Union(failed)],
                 DataStreams = [.. snapshot.DataStreams.Union(failedStreams)],
             };
-            return [.. RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf)];
+            var forms = IndexForms.In(snapshot);
+            var matching = RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf);
+
+            // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.
+            return [.. matching.Select(name => IndexForms.IsDownsampled(name) ? name : forms.KnownAs(name))];
         }
     }
 

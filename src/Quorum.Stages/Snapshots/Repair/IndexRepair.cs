@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Snapshots.Repair;
 
@@ -67,6 +69,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
 
         var copy = hasCopy ? await Client.DefinitionOfAsync(replacement.Copy, cancellation) : today;
         var order = SettingsOf(today).InPlace(replacement.Name, name, copy);
+        await HoldLifecycleAsync(today, order.Settings, cancellation);
 
         await Client.CloseIndexAsync(name, cancellation);
         await Client.RestoreIndexAsync(RepairSite.Repository, replacement.Snapshot, order, cancellation);
@@ -147,6 +150,22 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     {
         var before = store.Record.Of(name)?.Before;
         if (before is not null) await RevertStateAsync(before, CancellationToken.None);
+    }
+
+    /// <summary>Adds a hold to the settings of the restore, which replaces the index's ILM progress with the snapshot's.</summary>
+    private async Task HoldLifecycleAsync(IndexDefinition today, JsonObject settings, CancellationToken cancellation)
+    {
+        var hasPolicy = !string.IsNullOrEmpty(today[IlmSettings.Policy]);
+        var all = hasPolicy ? await Client.IlmProgressAsync(cancellation) : [];
+        var progress = all.GetValueOrDefault(name, IlmProgress.None);
+        if (progress.Action == "shrink") settings.Remove(IlmSettings.ShrinkPin);
+
+        // If the index has a mark, an earlier attempt has already replaced the progress.
+        var mark = today[LifecycleMark.Setting] is { } earlier
+            ? LifecycleMark.Parse(earlier)
+            : new() { Date = progress.FinalDate ?? progress.RolledOverAt, KeepsSkip = today[IlmSettings.Skip] == "true" };
+        var hold = hasPolicy ? await new LifecycleHold(Client, cancellation).BeginAsync(site.Seen, mark) : LifecycleHold.OnlyMark(mark);
+        foreach (var (setting, value) in hold) settings[setting] = $"{value}";
     }
 
     private async Task RevertStateAsync(IndexBefore before, CancellationToken cancellation)

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots.Repair;
 
@@ -61,7 +62,12 @@ internal sealed class RepairAlternatives(RepairSite site)
             + $"which makes the loss permanent but keeps the other shards: {giveUp}";
         var what = $"in repository {RepairSite.Repository}, no snapshot has all shards of the current index {lost.Index}. "
             + "Other repositories were not searched, so check your backup first if you have one";
-        return new(lost.Index, new(what, nextStep));
+        var first = IndexForms.FirstName(lost.Index);
+        if (first == lost.Index) return new(lost.Index, new(what, nextStep));
+
+        var beside = Advice.To("RestoreData").With("--restore-indices", first).With("--restore-prefix", "restored-");
+        Remedy earlier = $"a snapshot may have the documents from before ILM renamed the index: {beside}";
+        return new(lost.Index, new(what, Remedy.Join([earlier, nextStep])));
     }
 
     public static SkippedIndex SnapshotGone(OpenRepair refill)

@@ -32,6 +32,8 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         RestoreRecord? open = null,
         bool resumes = false)
     {
+        var firstNames = site.Indices.Values.ToDictionary(index => index.Name, IndexForms.FirstName);
+
         // A system index can only be restored as part of its feature state.
         var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
         var damaged = record.Open.Select(repair => repair.Index).Union(site.Lost.Keys).Except(ofFeatures).ToList();
@@ -42,6 +44,9 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         var rest = request.Indices.SelectMany(RestOf).Union(awaited).ToArray();
         var hasRest = rest.Length > 0 || request.Features.Length > 0;
         return new(toRepair, hasRest ? request with { Indices = rest } : null) { Intact = [.. intact.Except(rest)] };
+
+        bool Selects(string pattern, string index) =>
+            SelectsName(pattern, index) || (firstNames.TryGetValue(index, out var first) && SelectsName(pattern, first));
 
         IEnumerable<string> RestOf(string pattern)
         {
@@ -68,7 +73,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing indices.</summary>
-    private static bool Selects(string pattern, string index)
+    private static bool SelectsName(string pattern, string index)
     {
         if (pattern == index || Matches($"*.ds-{pattern}-????.??.??-??????", index)) return true;
 
@@ -89,6 +94,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
     {
         var candidates = RestoreSelection.Candidates(snapshots, request, site.Oldest);
         var names = SnapshotChoice.NamesFor(pattern, candidates, snapshots);
-        return names.Where(name => name != pattern && !site.Names.Contains(name));
+        var live = site.FormsByFirstName();
+        return names.Where(name => name != pattern && !site.Names.Contains(name) && !live.Contains(IndexForms.FirstName(name)));
     }
 }

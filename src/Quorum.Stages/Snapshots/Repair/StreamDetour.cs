@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
-using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots.Repair;
 
@@ -89,9 +89,9 @@ internal sealed class StreamDetour(RepairSite site, DamagedIndex index, string s
         if (!string.IsNullOrEmpty(today["index.lifecycle.name"])) settings["index.lifecycle.indexing_complete"] = true;
 
         var retentions = await site.Client.StreamRetentionsAsync(cancellation);
-        var lacksDate = retentions.ContainsKey(stream) && today[RestoredRetentions.Origin] is null;
+        var lacksDate = retentions.ContainsKey(stream) && today[IlmSettings.Origin] is null;
         if (lacksDate && await SuccessorAsync(cancellation) is { } successor)
-            settings[RestoredRetentions.Origin] = (await site.Client.DefinitionOfAsync(successor, cancellation))["index.creation_date"];
+            settings[IlmSettings.Origin] = (await site.Client.DefinitionOfAsync(successor, cancellation))["index.creation_date"];
 
         if (settings.Count > 0) await site.Client.ChangeSettingsOfAsync([index.Name], settings, cancellation);
     }

@@ -1,10 +1,12 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 
 namespace Quorum.Snapshots.Restore;
 
 /// <summary>Restores indices that the cluster lacks, and waits for their primaries.</summary>
+/// <remarks>ILM ignores the indices until the caller runs <see cref="RestoredLifecycles"/>.</remarks>
 internal sealed class IndexRestore(
     ElasticsearchClient client, string repository, RestoreWatch watch, Action<string> warn)
 {
@@ -30,14 +32,15 @@ internal sealed class IndexRestore(
 
         await StartPendingAsync(plan, cancellation);
         var settings = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
+        WarnOfNonMembers(plan, plan.LeaveOutNonMembers(settings.ContainsKey));
         await RestartUnplaceableAsync(plan, settings, cancellation);
         await NoteAliasesAsync();
 
         var restored = plan.Indices.Select(index => settings.GetValueOrDefault(index.As)).OfType<IndexSettings>();
         await ArchivedSettings.ClearAsync(client, restored, warn, cancellation);
         if (FitsReplicas) await SurplusReplicas.RemoveAsync(client, plan.Site, restored, warn, cancellation);
-        await new RestoredLifecycles(client, watch.Clock, warn).SettleAsync(restored, cancellation);
-        await new RestoredRetentions(client, watch.Clock, warn).SettleAsync(plan.Indices, cancellation);
+        var backing = plan.Indices.Where(index => index.Stream is not null).Select(index => index.As);
+        await new RestoredRetentions(client, watch.Clock, warn).SettleAsync([.. backing], cancellation);
         WarnOfLoneBackingIndices(plan);
 
         try
@@ -88,12 +91,23 @@ internal sealed class IndexRestore(
 
     private async Task StartAsync(RestorePlan plan, string[] names, string[] dead, CancellationToken cancellation)
     {
-        var order = plan.Order with { Names = names, Ignored = dead };
+        var hold = plan.Request.Prefix == ""
+            ? await new LifecycleHold(client, cancellation).BeginAsync(plan.Site, LifecycleMark.Blank)
+            : LifecycleHold.OnlyMark(LifecycleMark.Blank);
+        var order = plan.Order with { Names = names, Ignored = dead, Settings = hold };
         await AliasesOf(plan).StartAsync(order, cancellation);
         if (dead.Length == 0) return;
 
         var filters = RestoreSelection.Listed(dead);
         warn($"restored {RestoreSelection.Listed(names)} without the allocation filters that no node matches: {filters}");
+    }
+
+    private void WarnOfNonMembers(RestorePlan plan, List<RestoredIndex> leftOut)
+    {
+        var restored = plan.Indices.Select(index => IndexForms.FirstName(index.Name)).ToHashSet();
+        foreach (var index in leftOut.Where(index => !restored.Contains(IndexForms.FirstName(index.Name))))
+            warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}; "
+                + "if you need it, give its name to --restore-indices");
     }
 
     private void WarnOfLoneBackingIndices(RestorePlan plan)

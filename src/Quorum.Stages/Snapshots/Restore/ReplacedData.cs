@@ -1,5 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots.Restore;
 
@@ -28,7 +29,7 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
     {
         var backing = await client.DataStreamsAsync(cancellation);
         var streams = backing.Keys.Where(IsMeant).Order(StringComparer.Ordinal).ToList();
-        var indices = site.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsMeant).ToList();
+        var indices = site.Indices.Keys.Except(backing.Values.SelectMany(names => names)).Where(IsMeantByAnyName).ToList();
         HashSet<string> gone = [.. indices, .. streams, .. streams.SelectMany(stream => backing[stream])];
         gone.UnionWith([.. site.Aliases.Where(alias => gone.IsSupersetOf(alias.Value)).Select(alias => alias.Key)]);
 
@@ -45,6 +46,8 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
             Room = site.Room.ToDictionary(node => node.Key, node => node.Value + freed[node.Key].Sum()),
         };
         return (new(indices, streams), afterwards);
+
+        bool IsMeantByAnyName(string index) => IsMeant(index) || IsMeant(IndexForms.FirstName(site.Indices[index]));
 
         bool IsMeant(string name) =>
             RestoreSelection.IsUserData(name) && request.Indices.Any(pattern => RestoreSelection.Matches(pattern, name));

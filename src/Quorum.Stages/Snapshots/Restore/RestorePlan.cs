@@ -1,6 +1,7 @@
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Snapshots.Choice;
 using static Quorum.Snapshots.RestoreRequest;
 using static Quorum.Snapshots.RestoreSelection;
 
@@ -11,6 +12,7 @@ public sealed class RestorePlan
 {
     private readonly RestoreSite _site;
     private readonly bool _resumes;
+    private readonly ILookup<string, string> _liveForms;
 
     /// <param name="resumes">True if an interrupted run of the same request may already have restored some indices.</param>
     /// <exception cref="StageException">The restore is not possible. The message lists every obstacle.</exception>
@@ -20,9 +22,11 @@ public sealed class RestorePlan
         Snapshot = snapshot;
         _site = site;
         _resumes = resumes;
+        _liveForms = site.FormsByFirstName();
 
-        Indices = [.. RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index))];
+        Indices = [.. RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index) && !WasRenamedSince(index))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
+        LeaveOutAbsent(Indices.Except(Pending), site.Names.Contains);
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
             : request.Features;
@@ -34,10 +38,10 @@ public sealed class RestorePlan
 
     public SnapshotContent Snapshot { get; }
 
-    public IReadOnlyList<RestoredIndex> Indices { get; }
+    public IReadOnlyList<RestoredIndex> Indices { get; private set; }
 
     /// <summary>The <see cref="Indices"/> whose restore has not begun.</summary>
-    public IReadOnlyList<RestoredIndex> Pending { get; }
+    public IReadOnlyList<RestoredIndex> Pending { get; private set; }
 
     /// <summary>The features to restore. The global state counts as a feature.</summary>
     public IReadOnlyList<string> Features { get; }
@@ -52,6 +56,23 @@ public sealed class RestorePlan
     {
         var originals = indices.Select(index => _site.Indices.GetValueOrDefault(index.Name));
         return [.. originals.SelectMany(_site.DeadFilters).Distinct()];
+    }
+
+    /// <summary>
+    /// Leaves out the indices that did not come with their data stream, such as the target of an unfinished shrink. A snapshot does not
+    /// list the members of a stream, so this shows only after the restore has begun.
+    /// </summary>
+    /// <returns>The indices that were left out.</returns>
+    internal List<RestoredIndex> LeaveOutNonMembers(Func<string, bool> exists) =>
+        LeaveOutAbsent(Indices.Where(index => exists(index.As)), exists);
+
+    private List<RestoredIndex> LeaveOutAbsent(IEnumerable<RestoredIndex> restored, Func<string, bool> exists)
+    {
+        var streams = restored.Select(index => index.Stream).OfType<string>().ToHashSet();
+        var absent = Indices.Where(index => index.Stream is { } stream && streams.Contains(stream) && !exists(index.As)).ToList();
+        Indices = [.. Indices.Except(absent)];
+        Pending = [.. Pending.Except(absent)];
+        return absent;
     }
 
     public RestoreOrder Order =>
@@ -81,6 +102,9 @@ public sealed class RestorePlan
         var rest = byName.Skip(MostLines).ToList();
         if (rest.Count > 0) yield return $"  and     {rest.Count} more: {SizeOf(rest.SelectMany(indices => indices))}";
 
+        if (Unfinished() is [_, ..] unfinished)
+            yield return $"  skip    {Listed(unfinished)}, which ILM had not finished building from an index that is restored";
+
         foreach (var feature in Features) yield return $"  replace {ContentOf(feature)}";
 
         if (Request.IsWholeCluster)
@@ -92,6 +116,13 @@ public sealed class RestorePlan
         if (Pending.Count > 0)
             yield return $"  needs   {RestoreSite.Size(_site.Needed(Snapshot, Pending))} of disk space with replicas; "
                 + $"{RestoreSite.Size(_site.RoomOf(null))} is free below the low watermark";
+    }
+
+    private List<string> Unfinished()
+    {
+        var forms = IndexForms.In(Snapshot);
+        var restored = Indices.Select(index => index.Name).ToHashSet();
+        return [.. Snapshot.Indices.Except(restored).Where(index => forms.SourceOf(index) is { } source && restored.Contains(source))];
     }
 
     private string RestoreLine(IGrouping<string, RestoredIndex> indices)
@@ -138,6 +169,11 @@ public sealed class RestorePlan
     /// </summary>
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
+
+    /// <summary>Returns true if an interrupted run has restored the index, and ILM has replaced it with another form since.</summary>
+    private bool WasRenamedSince(RestoredIndex index) => _resumes && !_site.Indices.ContainsKey(index.As) && LiveFormsOf(index).Any();
+
+    private IEnumerable<string> LiveFormsOf(RestoredIndex index) => _liveForms[IndexForms.FirstName(index.As)];
 
     private bool IsRestored(RestoredIndex index) =>
         _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
@@ -188,7 +224,7 @@ public sealed class RestorePlan
 
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
 
-        var saved = Snapshot.Indices.Concat(Snapshot.DataStreams);
+        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexForms.FirstName)).Concat(Snapshot.DataStreams);
         foreach (var alias in Request.Indices.Where(_site.Aliases.ContainsKey).Except(saved))
             yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "specify the indices, not their alias");
     }
@@ -211,6 +247,7 @@ public sealed class RestorePlan
         var taken = Pending
             .Select(index => Request.Prefix + NameOf(index))
             .Concat(Pending.Select(index => index.As))
+            .Concat(Pending.SelectMany(LiveFormsOf))
             .Where(_site.Names.Contains)
             .Distinct()
             .ToList();

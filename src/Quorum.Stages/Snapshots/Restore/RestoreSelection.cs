@@ -76,7 +76,8 @@ public static partial class RestoreSelection
     public static IEnumerable<string> Absent(SnapshotContent snapshot, RestoreRequest request)
     {
         // A request may have thousands of names, so find all that exist in the snapshot in a single pass.
-        var found = Select(snapshot, Patterns(request), "").Select(NameOf);
+        var selected = Select(snapshot, Patterns(request), "").Select(NameOf).ToList();
+        var found = selected.Concat(selected.Select(IndexForms.In(snapshot).KnownAs));
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
@@ -86,8 +87,9 @@ public static partial class RestoreSelection
         foreach (var feature in request.Features.Except(Features(snapshot)))
             yield return $"the snapshot has no feature state {feature}; it has: {Listed(Features(snapshot))}";
         // If no shard of an index was saved, the snapshot lists the index only under its failures.
-        var failed = snapshot with { Indices = [.. snapshot.Failures.Select(failure => failure.Index).Distinct()] };
-        var partial = Indices(failed, request).Select(index => index.Name).ToList();
+        var failed = snapshot.Failures.Select(failure => failure.Index).ToList();
+        var withFailed = snapshot with { Indices = [.. snapshot.Indices.Union(failed)] };
+        var partial = Indices(withFailed, request).Select(index => index.Name).Intersect(failed).ToList();
         if (partial.Count > 0) yield return $"the snapshot lacks shards of {Listed(partial)}, because saving those shards failed";
     }
 
@@ -152,6 +154,7 @@ public static partial class RestoreSelection
     {
         var systemIndices = snapshot.FeatureStates.SelectMany(feature => feature.Indices);
         var names = patterns.ToHashSet();
+        var forms = IndexForms.In(snapshot);
         var wildcards = Array.FindAll(patterns, pattern => pattern.AsSpan().ContainsAny('*', '?'));
         foreach (var index in snapshot.Indices.Except(systemIndices).Order(StringComparer.Ordinal))
         {
@@ -159,18 +162,21 @@ public static partial class RestoreSelection
             var stream = backing.Groups["stream"].Value;
             if (!snapshot.DataStreams.Contains(stream))
             {
-                if (IsRequested(index)) yield return new(index, prefix + index);
+                var isDuplicate = forms.SourceOf(index) is { } source && IsRequestedByAnyName(source);
+                if (IsRequestedByAnyName(index) && !isDuplicate) yield return new(index, prefix + index);
             }
             else if (IsRequested(stream))
             {
                 // Elasticsearch inserts the prefix after ".ds-". For example, .ds-logs-000001 is restored as .ds-restored-logs-000001.
                 yield return new(index, index.Insert(backing.Groups["kept"].Length, prefix), stream);
             }
-            else if (names.Contains(index))
+            else if (names.Contains(index) || names.Contains(forms.KnownAs(index)))
             {
                 yield return new(index, prefix + index);
             }
         }
+
+        bool IsRequestedByAnyName(string index) => IsRequested(index) || IsRequested(forms.KnownAs(index));
 
         bool IsRequested(string name) =>
             names.Contains(name) || wildcards.Any(pattern => Matches(pattern, name) && (IsUserData(name) || pattern[0] == '.'));

@@ -3,6 +3,7 @@ using System.IO.Enumeration;
 using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Rollout;
+using Quorum.Snapshots.Choice;
 
 namespace Quorum.Snapshots;
 
@@ -61,6 +62,10 @@ public sealed record RestoreSite(
         var rates = nodes.Where(node => node.HoldsData).Select(node => CopyRate.Of(node, settings) ?? long.MaxValue);
         return new(nodes, indices, names, room) { Lost = lost, Aliases = aliases, CopyRates = [.. rates] };
     }
+
+    /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
+    internal ILookup<string, string> FormsByFirstName() =>
+        Indices.Values.Where(IndexForms.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexForms.FirstName);
 
     /// <summary>
     /// Returns the allocation filters that must be dropped so that the index can be allocated. Normally these are the filters that match no

@@ -83,7 +83,10 @@ public sealed partial class ElasticsearchClient
             body["rename_replacement"] = order.As;
         }
 
-        string[] ignored = order.As is null ? [.. order.Ignored] : ["index.lifecycle.name", .. order.Ignored];
+        string[] ignored = order.As is null ? [.. order.Ignored] : [IlmSettings.Policy, .. order.Ignored];
+
+        // A snapshot that caught a shrink pins the index to one node. That leaves no place for replicas, and in a new cluster none at all.
+        if (order.Names.Count > 0) ignored = [.. ignored.Union([IlmSettings.ShrinkPin])];
         if (ignored.Length > 0) body["ignore_index_settings"] = JsonSerializer.SerializeToNode(ignored);
         if (order.Settings is not null) body["index_settings"] = order.Settings.DeepClone();
 

@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Quorum.Elasticsearch;
 
-namespace Quorum.Snapshots.Choice;
+namespace Quorum.Snapshots.Lifecycles;
 
 /// <summary>What an index lifecycle policy would do next to a newly restored index.</summary>
 internal enum LifecycleFate
@@ -17,7 +16,13 @@ internal enum LifecycleFate
     Stalls,
 
     IsDeleted,
+
+    /// <summary>The snapshot caught the index in the middle of a phase, and the policy would get stuck if it began again.</summary>
+    CannotRestart,
 }
+
+/// <summary>The place of an index in its data stream or rollover alias.</summary>
+internal enum SeriesPlace { WriteIndex, RolledOver, Outside }
 
 /// <summary>Predicts what an ILM policy will do to an index right after a restore, such as deleting it because of its age.</summary>
 internal static partial class LifecycleRule
@@ -29,14 +34,12 @@ internal static partial class LifecycleRule
     public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
 
     /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>
-    /// <param name="series">The current indices of the index's data stream or rollover alias, with the write index last.</param>
-    public static LifecycleFate FateOf(IndexSettings index, JsonNode? phases, TimeSpan age, string[] series)
+    public static LifecycleFate FateOf(SeriesPlace place, JsonNode? phases, TimeSpan age)
     {
-        var rollover = phases?["hot"]?["actions"]?["rollover"];
-        if (rollover is not null && !index.IsOn("index.lifecycle.indexing_complete"))
+        if (RolloverOf(phases) is { } rollover)
         {
-            if (!series.Contains(index.Name)) return LifecycleFate.Stalls;
-            if (series[^1] == index.Name)
+            if (place == SeriesPlace.Outside) return LifecycleFate.Stalls;
+            if (place == SeriesPlace.WriteIndex)
                 return age >= SpanOf(rollover["max_age"]) ? LifecycleFate.RollsOver : LifecycleFate.Nothing;
         }
 
@@ -46,6 +49,8 @@ internal static partial class LifecycleRule
         var kept = SpanOf(deletion["min_age"]) ?? TimeSpan.Zero;
         return age + Soon >= kept ? LifecycleFate.IsDeleted : LifecycleFate.Nothing;
     }
+
+    public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];
 
     /// <returns>Null unless the text is a duration such as <c>30d</c>.</returns>
     internal static TimeSpan? SpanOf(JsonNode? text)

@@ -1,7 +1,10 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
+using Quorum.Snapshots.Choice;
 
-namespace Quorum.Snapshots.Choice;
+namespace Quorum.Snapshots.Lifecycles;
 
 /// <summary>
 /// Resets the age of restored backing indices, so that their data stream's retention does not delete them at once. Disabling the stream's
@@ -9,14 +12,14 @@ namespace Quorum.Snapshots.Choice;
 /// </summary>
 internal sealed class RestoredRetentions(ElasticsearchClient client, IClock clock, Action<string> warn)
 {
-    /// <summary>The index setting that overrides the date from which Elasticsearch counts an index's age.</summary>
-    public const string Origin = "index.lifecycle.origination_date";
-
     private const string OfCluster = "data_streams.lifecycle.retention";
 
-    public async Task SettleAsync(IEnumerable<RestoredIndex> restored, CancellationToken cancellation)
+    /// <summary>True for indices that are about to lose their ILM policy.</summary>
+    public bool IgnoresPolicies { get; init; }
+
+    /// <param name="names">The restored backing indices.</param>
+    public async Task SettleAsync(HashSet<string> names, CancellationToken cancellation)
     {
-        var names = restored.Where(index => index.Stream is not null).Select(index => index.As).ToHashSet();
         if (names.Count == 0) return;
 
         var retentions = await RetentionsAsync(cancellation);
@@ -31,7 +34,9 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
             var due = indices.IntersectBy(older, index => index.Name).Where(index => IsDue(index, retention)).ToList();
             if (due.Count == 0) continue;
 
-            foreach (var index in due) await ResetAgeAsync(index, cancellation);
+            var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
+            var changes = due.Select(index => (index, new JsonObject { [IlmSettings.Origin] = now }));
+            await ReadOnlyBlock.ChangeSettingsAsync(client, changes, cancellation);
             warn($"the data in {RestoreSelection.Listed(due.Select(index => index.Name))} may be old enough to expire at once. "
                 + $"To keep it, Quorum made the retention of {stream} count from now. "
                 + $"The data expires at {Durations.Day(clock.Now + retention)}");
@@ -60,17 +65,10 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
     /// </summary>
     private bool IsDue(IndexSettings index, TimeSpan retention)
     {
-        var followsAPolicy = !string.IsNullOrEmpty(index["index.lifecycle.name"]) && index["index.lifecycle.prefer_ilm"] != "false";
-        if (followsAPolicy || !long.TryParse(index[Origin] ?? index["index.creation_date"], out var since)) return false;
+        var followsAPolicy = !string.IsNullOrEmpty(index[IlmSettings.Policy]) && index["index.lifecycle.prefer_ilm"] != "false";
+        if (followsAPolicy && !IgnoresPolicies) return false;
+        if (!long.TryParse(index[IlmSettings.Origin] ?? index["index.creation_date"], out var since)) return false;
 
         return (clock.Now + LifecycleRule.Soon).ToUnixTimeMilliseconds() - since >= retention.TotalMilliseconds;
-    }
-
-    private Task ResetAgeAsync(IndexSettings index, CancellationToken cancellation)
-    {
-        var now = $"{clock.Now.ToUnixTimeMilliseconds()}";
-        return ReadOnlyBlock.LiftedAsync(client, index, SetAsync, cancellation);
-
-        Task SetAsync() => ReadOnlyBlock.SetAsync(client, index, Origin, now, cancellation);
     }
 }

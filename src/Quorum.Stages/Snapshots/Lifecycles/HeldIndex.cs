@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots.Choice;
+
+namespace Quorum.Snapshots.Lifecycles;
+
+/// <summary>Decides whether a restored index goes on with its policy, begins it again, or loses it. This sends no requests.</summary>
+internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progress, DateTimeOffset Now)
+{
+    public LifecycleMark Mark { get; } = LifecycleMark.Of(Index, Progress);
+
+    /// <summary>The phases of the current policy, or null if the cluster lacks it.</summary>
+    public JsonNode? Phases { get; init; }
+
+    public SeriesPlace Place { get; init; } = SeriesPlace.Outside;
+
+    public bool IsInStream { get; init; }
+
+    public string Name => Index.Name;
+
+    public LifecycleFate Fate
+    {
+        get
+        {
+            var fate = LifecycleRule.FateOf(Place, Phases, Age);
+            return fate == LifecycleFate.Nothing && !MayResume && !CanRestart ? LifecycleFate.CannotRestart : fate;
+        }
+    }
+
+    public bool LosesPolicy => Fate is not (LifecycleFate.Nothing or LifecycleFate.RollsOver);
+
+    /// <summary>True if the step and the cached phase that the snapshot saved must be removed.</summary>
+    public bool LosesProgress => Progress.Phase is not null && !(Continues && MayResume);
+
+    private bool Continues => Mark.Policy is not null && !LosesPolicy;
+
+    private bool HasSeries => IsInStream || Mark.RolloverAlias is not null;
+
+    private bool PolicyRollsOver => Phases is null ? HasSeries : LifecycleRule.RolloverOf(Phases) is not null;
+
+    private bool HasRolledOver => PolicyRollsOver && Place == SeriesPlace.RolledOver;
+
+    private bool AwaitsRollover => PolicyRollsOver && Place == SeriesPlace.WriteIndex;
+
+    /// <summary>
+    /// In the middle of a phase, ILM would follow the snapshot's copy of the policy. It could also wait for an action that nobody runs, or
+    /// delete an index that a saved shrink names.
+    /// </summary>
+    private bool MayResume => Progress.IsBetweenPhases
+        && !Mark.IsRecorded
+        && Mark.Date == Progress.FinalDate
+        && (!PolicyRollsOver || (HasRolledOver && Mark.Date is not null));
+
+    /// <summary>The rollover step fails without an alias or a stream, and a downsample fails if the index is already coarser.</summary>
+    private bool CanRestart => (HasSeries || !PolicyRollsOver) && !(IndexForms.IsDownsampled(Name) && PolicyDownsamples);
+
+    private bool PolicyDownsamples => (Phases as JsonObject ?? []).Any(phase => phase.Value?["actions"]?["downsample"] is not null);
+
+    private long NowMillis => Now.ToUnixTimeMilliseconds();
+
+    private long Created => Millis(Index["index.creation_date"]) ?? NowMillis;
+
+    /// <summary>The time from which the index's age counts.</summary>
+    private long Date => Millis(Mark.Origin) ?? DateInName ?? Mark.Date ?? (HasRolledOver ? Progress.RolledOverAt ?? NowMillis : Created);
+
+    private TimeSpan Age => TimeSpan.FromMilliseconds(Math.Max(0, NowMillis - Date));
+
+    /// <summary>The date that ILM takes from the name when it begins a policy, if the index asks for that.</summary>
+    private long? DateInName
+    {
+        get
+        {
+            if (MayResume || !Index.IsOn("index.lifecycle.parse_origination_date")) return null;
+
+            var day = Day().Match(Name).Value;
+            var isDate = DateTimeOffset.TryParse(day, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date);
+            return isDate ? date.ToUnixTimeMilliseconds() : null;
+        }
+    }
+
+    /// <summary>Returns the one update of settings that ends the hold.</summary>
+    public JsonObject Release()
+    {
+        var settings = new JsonObject { [LifecycleMark.Setting] = null };
+        if (Mark.KeepsSkip || Index[IlmSettings.Skip] is not null) settings[IlmSettings.Skip] = Mark.KeepsSkip ? "true" : null;
+        if (Mark.Policy is not null) settings[IlmSettings.Policy] = Continues ? Mark.Policy : null;
+        if (Continues && MayResume) return settings;
+
+        // These two do nothing without a policy, but the next policy needs them to get past its rollover.
+        if (Mark.RolloverAlias is not null) settings[IlmSettings.RolloverAlias] = Mark.RolloverAlias;
+        if (Mark.IsIndexingComplete || (Continues && HasRolledOver)) settings[IlmSettings.IndexingComplete] = "true";
+
+        // A policy that begins again forgets the age. A write index gets no date, because its age must count from its rollover.
+        var needsDate = HasRolledOver || (!AwaitsRollover && Date != Created);
+        if (Continues) settings[IlmSettings.Origin] = needsDate ? $"{Date}" : Mark.Origin;
+        return settings;
+    }
+
+    /// <returns>Null for -1, which Elasticsearch reads as "not set".</returns>
+    private static long? Millis(string? text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var millis) ? millis : null;
+
+    [GeneratedRegex(@"(?<=-)\d{4}\.\d\d\.\d\d(?=(-\d+)?\z)")]
+    private static partial Regex Day();
+}

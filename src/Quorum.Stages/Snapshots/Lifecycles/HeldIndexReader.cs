@@ -1,0 +1,65 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Lifecycles;
+
+/// <summary>Reads the indices that have a <see cref="LifecycleMark"/>, with all that is needed to judge them.</summary>
+internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationToken cancellation)
+{
+    public async Task<List<HeldIndex>> ReadAsync(DateTimeOffset now)
+    {
+        var marked = (await client.IndexSettingsAsync(cancellation)).Where(LifecycleMark.IsOn).ToList();
+        if (marked is []) return [];
+
+        var progress = await client.IlmProgressAsync(cancellation);
+        var held = marked.ConvertAll(index => new HeldIndex(index, progress.GetValueOrDefault(index.Name, IlmProgress.None), now));
+        if (held.TrueForAll(index => index.Mark.Policy is null)) return held;
+
+        var policies = await client.DefinitionsAsync("/_ilm/policy", cancellation);
+        var inStreams = await PlacesInStreamsAsync();
+        var inAliases = await PlacesInAliasesAsync(held.FindAll(index => index.Mark.RolloverAlias is not null && !IsKnownToBeOld(index)));
+        return held.ConvertAll(index => index with
+        {
+            Phases = policies?[index.Mark.Policy ?? ""]?["policy"]?["phases"],
+            IsInStream = inStreams.ContainsKey(index.Name),
+            Place = PlaceOf(index),
+        });
+
+        SeriesPlace PlaceOf(HeldIndex index)
+        {
+            if (IsKnownToBeOld(index)) return SeriesPlace.RolledOver;
+            return inStreams.TryGetValue(index.Name, out var place) ? place : inAliases.GetValueOrDefault(index.Name, SeriesPlace.Outside);
+        }
+    }
+
+    private static bool IsKnownToBeOld(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
+
+    private async Task<Dictionary<string, SeriesPlace>> PlacesInStreamsAsync()
+    {
+        var streams = await client.DataStreamsAsync(cancellation);
+        var places =
+            from backing in streams.Values
+            from index in backing
+            select (index, index == backing[^1] ? SeriesPlace.WriteIndex : SeriesPlace.RolledOver);
+        return places.ToDictionary();
+    }
+
+    private async Task<Dictionary<string, SeriesPlace>> PlacesInAliasesAsync(List<HeldIndex> indices)
+    {
+        var places = new Dictionary<string, SeriesPlace>();
+        if (indices is []) return places;
+
+        var holders = await client.AliasesAsync(cancellation);
+        var described = await client.DescribeIndicesAsync(indices.Select(index => index.Name), cancellation);
+        foreach (var index in indices)
+        {
+            var alias = index.Mark.RolloverAlias!;
+            if (described.GetValueOrDefault(index.Name)?.Aliases[alias] is not { } options) continue;
+
+            var writes = options["is_write_index"] is { } given ? $"{given}" == "true" : holders.GetValueOrDefault(alias) is [_];
+            places[index.Name] = writes ? SeriesPlace.WriteIndex : SeriesPlace.RolledOver;
+        }
+
+        return places;
+    }
+}

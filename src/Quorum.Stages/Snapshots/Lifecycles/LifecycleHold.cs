@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Rollout;
+
+namespace Quorum.Snapshots.Lifecycles;
+
+/// <summary>
+/// Keeps ILM away from restored indices until <see cref="RestoredLifecycles"/> has judged them. Restoring them without their policy would
+/// also do that, but nothing would then tell which policy they had.
+/// </summary>
+internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToken cancellation)
+{
+    /// <summary>The persistent cluster setting that has ILM's former mode while Quorum keeps ILM stopped.</summary>
+    public const string FormerMode = "cluster.metadata.quorum.ilm-mode";
+
+    private const string Running = "RUNNING";
+
+    /// <summary>Prepares a restore of indices that may have a policy.</summary>
+    /// <returns>The index settings that the restore request must have.</returns>
+    public async Task<JsonObject> BeginAsync(RestoreSite site, LifecycleMark mark)
+    {
+        var settings = OnlyMark(mark);
+        var mode = await client.IlmModeAsync(cancellation);
+        if (mode is null) return settings;
+
+        if (site.Nodes.All(CanSkipAnIndex))
+        {
+            settings[IlmSettings.Skip] = "true";
+        }
+        else if (mode == Running)
+        {
+            // There is no need to wait for STOPPED, because ILM begins no new action while it is STOPPING.
+            await RecordAsync(mode);
+            await client.StopIlmAsync(cancellation);
+        }
+
+        return settings;
+    }
+
+    /// <summary>Returns the settings for an index that has no policy. ILM ignores it, but its saved progress must still go.</summary>
+    public static JsonObject OnlyMark(LifecycleMark mark) => new() { [LifecycleMark.Setting] = $"{mark}" };
+
+    /// <summary>Starts ILM again if this run or an earlier one has stopped it.</summary>
+    public async Task EndAsync()
+    {
+        if (!await HasStoppedIlmAsync()) return;
+
+        await client.StartIlmAsync(cancellation);
+        await RecordAsync(mode: null);
+    }
+
+    public async Task<bool> IsOpenAsync() =>
+        await HasStoppedIlmAsync() || (await client.IndexSettingsAsync(cancellation)).Any(LifecycleMark.IsOn);
+
+    public async Task<bool> HasStoppedIlmAsync() =>
+        $"{(await client.ExplicitSettingsAsync(cancellation))["persistent"]?[FormerMode]}" == Running;
+
+    private static bool CanSkipAnIndex(NodeInfo node) =>
+        ElasticsearchVersion.Parse(node.Version) is { Major: 8, Minor: >= 19 } or { Major: 9, Minor: >= 1 } or { Major: > 9 };
+
+    private Task RecordAsync(string? mode) =>
+        client.PutSettingsAsync(new Dictionary<string, string?> { [FormerMode] = mode }, cancellation);
+}

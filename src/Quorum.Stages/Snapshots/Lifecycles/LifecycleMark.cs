@@ -1,0 +1,74 @@
+using System.Buffers.Text;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Running;
+
+namespace Quorum.Snapshots.Lifecycles;
+
+/// <summary>
+/// Marks a restored index whose policy has yet to be judged, and keeps what <c>_ilm/remove</c> drops. The mark is an index setting, so it
+/// arrives together with the index, however many there are. It excludes nodes by an attribute that no node has, because such a setting
+/// accepts any text.
+/// </summary>
+internal sealed record LifecycleMark
+{
+    public const string Setting = "index.routing.allocation.exclude.quorum_restore";
+
+    private static readonly JsonSerializerOptions Format = new() { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
+
+    /// <summary>The mark of an index about which nothing is known before it is restored.</summary>
+    public static LifecycleMark Blank { get; } = new();
+
+    public string? Policy { get; init; }
+
+    public string? RolloverAlias { get; init; }
+
+    public bool IsIndexingComplete { get; init; }
+
+    /// <summary>The index's own origination date.</summary>
+    public string? Origin { get; init; }
+
+    /// <inheritdoc cref="IlmProgress.FinalDate"/>
+    public long? Date { get; init; }
+
+    /// <summary>True if the team had set <c>index.lifecycle.skip</c> itself.</summary>
+    public bool KeepsSkip { get; init; }
+
+    /// <summary>True if the mark is complete, and the index's own settings may already be gone.</summary>
+    public bool IsRecorded { get; init; }
+
+    public static bool IsOn(IndexSettings index) => index[Setting] is not null;
+
+    /// <summary>Reads a mark. A damaged one counts as blank, so that its index is still judged.</summary>
+    public static LifecycleMark Parse(string? text)
+    {
+        if (text is null || !Base64Url.IsValid(text)) return Blank;
+
+        var json = Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text));
+        return RecordStore.Parse<LifecycleMark>(json, Format) ?? Blank;
+    }
+
+    /// <summary>Returns the index's mark, completed from its settings and its progress.</summary>
+    public static LifecycleMark Of(IndexSettings index, IlmProgress progress)
+    {
+        var mark = Parse(index[Setting]);
+        if (mark.IsRecorded) return mark;
+
+        var policy = mark.Policy ?? Given(IlmSettings.Policy);
+        return mark with
+        {
+            Policy = policy,
+            RolloverAlias = Given(IlmSettings.RolloverAlias),
+            IsIndexingComplete = index.IsOn(IlmSettings.IndexingComplete),
+            Origin = Given(IlmSettings.Origin),
+            Date = policy is null ? null : mark.Date ?? progress.FinalDate,
+        };
+
+        string? Given(string setting) => index[setting] is { Length: > 0 } value ? value : null;
+    }
+
+    public override string ToString() => Base64Url.EncodeToString(JsonSerializer.SerializeToUtf8Bytes(this, Format));
+}

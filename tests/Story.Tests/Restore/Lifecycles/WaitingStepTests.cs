@@ -1,0 +1,132 @@
+using Quorum.Stories.Snapshots;
+
+namespace Quorum.Stories.Restore.Lifecycles;
+
+/// <summary>Restores a snapshot that has caught aliases and data streams at the steps where ILM waits.</summary>
+public sealed class WaitingStepTests : LifecycleScenario
+{
+    private const string Gathering = "warm/check-shrink-allocation", Swapping = "warm/shrunk-shards-allocated";
+    private const string Migrating = "warm/check-migration";
+
+    /// <summary>Each step, with the phase that leads to it. Every write index also waits at <c>check-rollover-ready</c>.</summary>
+    private static readonly Stop[] Stops =
+    [
+        new("hot/complete", Ilm.Delete("365d"), Cause.Age),
+        new("warm/complete", Ilm.Shrink, Cause.Age),
+        new("warm/check-allocation", """ "warm":{"actions":{"allocate":{"number_of_replicas":2}}} """, Cause.Allocation, Replicas: 1),
+        new(Migrating, """ "warm":{"actions":{}} """, Cause.Allocation, Replicas: 1),
+        new(Gathering, Ilm.Shrink, Cause.Allocation),
+        new(Swapping, Ilm.Shrink, Cause.Allocation, Replicas: 2),
+        new($"warm/{Ilm.Leases}", Ilm.Shrink, Cause.Poll),
+        new("warm/segment-count", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
+        new($"delete/{Ilm.Leases}", Ilm.Delete("0ms"), Cause.Poll),
+    ];
+
+    private enum Cause { Age, Allocation, Poll }
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Ci)]
+    public async Task Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()
+    {
+        var all = await SaveAsync(Stops);
+
+        await Ilm.PollOftenAsync();
+        await Lab.MustAsync("RestoreData --restore-indices series*+stream*");
+        await RequireWorkingAsync(all);
+
+        await RestoreIntoANewClusterAsync();
+        await RequireWorkingAsync(all);
+    }
+
+    [Fact]
+    public async Task Series_SavedInAShrink_ContinueInANewCluster()
+    {
+        var all = await SaveAsync([.. Stops.Where(stop => stop.Step is Gathering or Swapping)]);
+
+        await RestoreIntoANewClusterAsync();
+
+        await RequireWorkingAsync(all);
+    }
+
+    private async Task<List<Caught>> SaveAsync(Stop[] stops)
+    {
+        List<Caught> all =
+        [
+            .. from stop in stops
+               from kind in (string[])["series", "stream"]
+               let name = $"{kind}{Array.IndexOf(Stops, stop)}"
+               select new Caught(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
+        ];
+        foreach (var each in all) await each.Series.CreateAsync();
+        foreach (var each in all) await each.Series.RollOverAsync();
+
+        await LeadToStepsAsync(Cause.Age);
+        await Ilm.UntilGreenAsync();
+        await Ilm.AllocateAsync("new_primaries");
+        foreach (var each in all.Where(each => each.Stop.Step == Migrating))
+            await Lab.SendAsync("PUT", $"/{each.Series.First}/_settings", """{"number_of_replicas":2}""");
+        await LeadToStepsAsync(Cause.Allocation);
+        await Ilm.PausePollsAsync();
+        await LeadToStepsAsync(Cause.Poll);
+
+        await Lab.MustAsync("Snapshot");
+        foreach (var each in all) await Ilm.UntilAtAsync(each.Series.First, each.Stop.Step);
+        foreach (var each in all) each.Date = await Ilm.DateOfAsync(each.Series.First);
+        await Ilm.DeleteAllDataAsync();
+        await Ilm.AllocateAsync(null);
+        return all;
+
+        async Task LeadToStepsAsync(Cause cause)
+        {
+            var led = all.FindAll(each => each.Stop.WaitsFor == cause);
+            foreach (var (stop, series) in led) await series.ContinueWithAsync(stop.Phase);
+            foreach (var (stop, series) in led) await Ilm.UntilAtAsync(series.First, stop.Step);
+        }
+    }
+
+    private async Task RestoreIntoANewClusterAsync()
+    {
+        var kept = Lab.At($"artifacts/snapshots-{Lab.Clock.Now.UtcTicks}");
+        Lab.CopyFolder(Lab.Settings.LocalSnapshotFolder, kept);
+        await Lab.MustAsync("LocalDown --forget");
+        Lab.Copy.Write("cluster/ilm/declared.json", Ilm.Policy(Ilm.Delete("365d")));
+        await Lab.MustAsync("Deploy");
+        Lab.CopyFolder(kept, Path.Combine(Lab.Settings.LocalSnapshotFolder, "former"));
+
+        await Lab.MustAsync("RestoreData --restore-from former/");
+
+        Assert.NotNull((await Lab.GetAsync("/_ilm/policy"))["declared"]);
+    }
+
+    private async Task RequireWorkingAsync(List<Caught> all)
+    {
+        await Ilm.ThreePollsAsync();
+        foreach (var each in all)
+        {
+            var (phase, first) = (each.Stop.Step.Split('/')[0], each.Series.First);
+            if (phase == "delete")
+            {
+                Assert.Null(await Ilm.PolicyOfAsync(first));
+                continue;
+            }
+
+            await Ilm.UntilAtAsync(first, $"{phase}/complete");
+            Assert.Equal(each.Date, await Ilm.DateOfAsync(first));
+        }
+
+        await Ilm.UntilGreenAsync();
+        foreach (var (_, series) in all)
+        {
+            Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync(series.Name));
+            Assert.Equal(2, (await Lab.GetAsync($"/*{series.Name}*/_settings?expand_wildcards=all")).AsObject().Count);
+            await series.RequireRolloverAsync();
+        }
+    }
+
+    private sealed record Stop(string Step, string Phase, Cause WaitsFor, int Replicas = 0);
+
+    private sealed record Caught(Stop Stop, ManagedSeries Series)
+    {
+        public long Date { get; set; }
+    }
+}
