@@ -2,6 +2,7 @@ using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
 using Quorum.Snapshots.Restore;
 
 namespace Quorum.Restore;
@@ -28,6 +29,7 @@ internal sealed record RestorePlans(
         .. State.Lines,
         .. All.Skip(1).SelectMany(plan => plan.Lines().Concat(AliasRule.Lines(plan))),
         .. Choice.Lines,
+        .. All.Any(plan => plan is { Request.Prefix: "", Pending.Count: > 0 }) ? LifecycleHold.Lines(First.Site) : [],
     ];
 
     public override string ToString() => string.Join("; ", All);

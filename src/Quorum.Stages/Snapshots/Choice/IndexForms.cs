@@ -49,7 +49,8 @@ internal sealed partial class IndexForms(IEnumerable<string> indices, Func<strin
         return IsNumbered(index) || IsDownsampled(index) || shardsOf(index) < shardsOf(source) ? source : null;
     }
 
-    private static bool IsNumbered(string index) => char.IsAsciiDigit(index[^1]);
+    /// <summary>Returns true for the name of a rolled-over or dated index. Other names may begin like ILM's only by chance.</summary>
+    public static bool IsNumbered(string index) => char.IsAsciiDigit(index[^1]);
 
     private static (TimeSpan Interval, int Length) Stage(string index)
     {

@@ -125,7 +125,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         foreach (var snapshot in newerParts.Append(full).OfType<SnapshotContent>())
         {
             // An older snapshot may have an earlier form of the same index.
-            var inNewer = names.Select(IndexForms.FirstName).ToHashSet();
+            var inNewer = names.Where(IndexForms.IsNumbered).Select(IndexForms.FirstName).ToHashSet();
             names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexForms.FirstName(name))));
         }
 
@@ -145,10 +145,11 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
             };
             var forms = IndexForms.In(snapshot);
             var matching = RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf);
-
-            // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.
-            return [.. matching.Select(name => IndexForms.IsDownsampled(name) ? name : forms.KnownAs(name))];
+            return [.. matching.Select(name => KeepsItsName(name) ? name : forms.KnownAs(name))];
         }
+
+        // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.
+        static bool KeepsItsName(string name) => IndexForms.IsDownsampled(name) || !IndexForms.IsNumbered(name);
     }
 
     private static void PutFeaturesFirst(

@@ -16,6 +16,11 @@ internal sealed class LifecycleHold(ElasticsearchClient client, CancellationToke
 
     private const string Running = "RUNNING";
 
+    /// <summary>Returns what the printed plan says about the hold.</summary>
+    public static string[] Lines(RestoreSite site) => site.Nodes.All(CanSkipAnIndex)
+        ? []
+        : [$"  note    ILM is stopped until the restore has finished, because Elasticsearch {site.Oldest} cannot pause it for one index"];
+
     /// <summary>Prepares a restore of indices that may have a policy.</summary>
     /// <returns>The index settings that the restore request must have.</returns>
     public async Task<JsonObject> BeginAsync(RestoreSite site, LifecycleMark mark)

@@ -24,9 +24,10 @@ public sealed class RestorePlan
         _resumes = resumes;
         _liveForms = site.FormsByFirstName();
 
-        Indices = [.. RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index) && !WasRenamedSince(index))];
+        var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
+        var begun = selected.Where(IsRestored).Select(index => IndexForms.FirstName(index.Name)).ToHashSet();
+        Indices = [.. selected.Where(index => !IsRestoredInAnotherForm(index, begun))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
-        LeaveOutAbsent(Indices.Except(Pending), site.Names.Contains);
         Features = request.IsWholeCluster
             ? [.. RestoreSelection.Features(snapshot).Except([Security])]
             : request.Features;
@@ -63,12 +64,9 @@ public sealed class RestorePlan
     /// list the members of a stream, so this shows only after the restore has begun.
     /// </summary>
     /// <returns>The indices that were left out.</returns>
-    internal List<RestoredIndex> LeaveOutNonMembers(Func<string, bool> exists) =>
-        LeaveOutAbsent(Indices.Where(index => exists(index.As)), exists);
-
-    private List<RestoredIndex> LeaveOutAbsent(IEnumerable<RestoredIndex> restored, Func<string, bool> exists)
+    internal List<RestoredIndex> LeaveOutNonMembers(Func<string, bool> exists)
     {
-        var streams = restored.Select(index => index.Stream).OfType<string>().ToHashSet();
+        var streams = Indices.Where(index => exists(index.As)).Select(index => index.Stream).ToHashSet();
         var absent = Indices.Where(index => index.Stream is { } stream && streams.Contains(stream) && !exists(index.As)).ToList();
         Indices = [.. Indices.Except(absent)];
         Pending = [.. Pending.Except(absent)];
@@ -170,8 +168,17 @@ public sealed class RestorePlan
     private bool IsClustersOwn(RestoredIndex index) =>
         Request.IsWholeCluster && !IsUserData(NameOf(index)) && _site.Names.Contains(index.As) && !IsRestored(index);
 
-    /// <summary>Returns true if an interrupted run has restored the index, and ILM has replaced it with another form since.</summary>
-    private bool WasRenamedSince(RestoredIndex index) => _resumes && !_site.Indices.ContainsKey(index.As) && LiveFormsOf(index).Any();
+    /// <summary>
+    /// Returns true if an interrupted run has restored the index's documents under another name. Either its data stream used another form
+    /// of the index, or ILM has renamed the index since.
+    /// </summary>
+    /// <param name="begun">The first names of the indices that the interrupted run has restored.</param>
+    private bool IsRestoredInAnotherForm(RestoredIndex index, HashSet<string> begun)
+    {
+        if (!_resumes || _site.Indices.ContainsKey(index.As)) return false;
+
+        return LiveFormsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexForms.FirstName(index.Name)));
+    }
 
     private IEnumerable<string> LiveFormsOf(RestoredIndex index) => _liveForms[IndexForms.FirstName(index.As)];
 

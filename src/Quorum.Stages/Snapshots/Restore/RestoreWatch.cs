@@ -24,7 +24,8 @@ public sealed class RestoreWatch(ElasticsearchClient client, IClock clock, IProg
     {
         var why = await WaitAsync([.. indices], primary: true, cancellation);
         if (why is not null)
-            throw new StageException(why, $"fix the cause and delete the partly restored index if it still exists, then {Advice.Again}");
+            throw new StageException(
+                why, $"fix the cause and delete the partly restored index or data stream if it still exists, then {Advice.Again}");
     }
 
     /// <returns>The reason why a replica is unassigned, or null if all replicas have started.</returns>

@@ -22,9 +22,14 @@ public sealed class UnfinishedRestoreTests
         await series.ContinueWithAsync(Ilm.Delete("365d"));
         await ilm.PollOftenAsync();
         const string restore = "RestoreData --restore-indices audit-*+bills";
+        await ilm.DeleteAllDataAsync();
+        var undisturbed = new Runner();
+        await undisturbed.RunAsync(() => lab.MustAsync(restore));
 
-        for (var change = 1; await IsKilledAfterAsync(change); change++)
+        // The first change records that the command has begun, and the last that it has finished.
+        for (var change = 1; change < undisturbed.Writes.Count(write => write.IsAChange) - 1; change++)
         {
+            await KillAfterAsync(change);
             await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
             Assert.Matches("finish it with .*RestoreData", (await lab.RunAsync("Status")).Output);
             await lab.MustAsync(restore);
@@ -38,14 +43,14 @@ public sealed class UnfinishedRestoreTests
             await series.RequireRolloverAsync();
         }
 
-        async Task<bool> IsKilledAfterAsync(int change)
+        async Task KillAfterAsync(int change)
         {
             lab.Begin(TimeSpan.FromMinutes(30));
             await ilm.DeleteAllDataAsync();
             Runner runner = null!;
             runner = new() { BeforeEachWrite = KillIfDue };
             await runner.RunAsync(() => lab.MustAsync(restore));
-            return runner.IsDead && (await lab.StatusAsync()).UnderWay is not [];
+            Assert.True(runner.IsDead);
 
             void KillIfDue()
             {
@@ -63,8 +68,10 @@ public sealed class UnfinishedRestoreTests
         await SaveAStreamThatFitsNowhereAsync(lab);
         await lab.SendAsync("POST", $"/_ilm/{before}");
 
-        Assert.False((await lab.RunAsync("RestoreData --restore-indices events")).Succeeded);
+        var run = await lab.RunAsync("RestoreData --restore-indices events");
 
+        Assert.False(run.Succeeded);
+        Assert.Contains("ILM is stopped until", run.Output);
         Assert.Equal(mode, $"{(await lab.GetAsync("/_ilm/status"))["operation_mode"]}");
     }
 
@@ -83,6 +90,17 @@ public sealed class UnfinishedRestoreTests
         Assert.DoesNotMatch("RestoreData|ILM", (await lab.MustAsync("Status")).Output);
         Assert.Contains("has stopped ILM", unfinished.Output);
         await new Ilm(lab).ThreePollsAsync();
+    }
+
+    [Fact]
+    public async Task FullRestore_RepeatedAfterAFailedBackingIndexWasDeleted_DoesNotSucceedWithoutIt()
+    {
+        await using var lab = await Lab.OpenAsync(Shape.Deployed);
+        var unplaceable = await SaveAStreamThatFitsNowhereAsync(lab);
+        Assert.False((await lab.RunAsync("RestoreData")).Succeeded);
+        await lab.SendAsync("DELETE", $"/{unplaceable}");
+
+        Assert.Contains("already exist: events", (await lab.RunAsync("RestoreData")).Output);
     }
 
     [Theory]
@@ -105,12 +123,16 @@ public sealed class UnfinishedRestoreTests
         Assert.Equal(policy, await ilm.PolicyOfAsync("bills"));
     }
 
-    private static async Task SaveAStreamThatFitsNowhereAsync(Lab lab)
+    /// <returns>The backing index whose allocation filter matches no node.</returns>
+    private static async Task<string> SaveAStreamThatFitsNowhereAsync(Lab lab)
     {
         await lab.SendAsync("PUT", "/_index_template/events", """{"index_patterns":["events"],"data_stream":{}}""");
-        await new Ilm(lab).WriteAsync("events", 1);
-        await lab.SendAsync("PUT", "/events/_settings", """{"index.routing.allocation.require.box":"gone"}""");
+        var first = await new Ilm(lab).WriteAsync("events", 1);
+        await lab.SendAsync("POST", "/events/_rollover");
+        await new Ilm(lab).UntilGreenAsync();
+        await lab.SendAsync("PUT", $"/{first}/_settings", """{"index.routing.allocation.require.box":"gone"}""");
         await lab.MustAsync("Snapshot");
         await new Ilm(lab).DeleteAllDataAsync();
+        return first;
     }
 }

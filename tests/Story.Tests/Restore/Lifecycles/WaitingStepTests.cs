@@ -25,7 +25,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     private enum Cause { Age, Allocation, Poll }
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Series_SavedAtEachWaitingStep_ContinueInTheSameAndInANewCluster()
     {
         var all = await SaveAsync(Stops);
@@ -46,6 +46,22 @@ public sealed class WaitingStepTests : LifecycleScenario
         await RestoreIntoANewClusterAsync();
 
         await RequireWorkingAsync(all);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData(" --restore-prefix copy-")]
+    public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
+    {
+        var all = await SaveAsync([.. Stops.Where(stop => stop.Step == Swapping)]);
+        var stream = all[^1].Series.Name;
+        var restore = $"RestoreData --restore-indices {stream}{prefix}";
+        Assert.False((await Lab.RunAsync(restore, interruptAt: "verification")).Succeeded);
+
+        await Lab.MustAsync(restore);
+
+        await Ilm.UntilGreenAsync();
+        Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"*{stream}"));
     }
 
     private async Task<List<Caught>> SaveAsync(Stop[] stops)
