@@ -19,7 +19,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
         ("migrate", "migrate"), ("migrate", "check-migration"),
         ("shrink", "branch-check-prerequisites"), ("shrink", Leases), ("shrink", "set-single-node-allocation"),
         ("shrink", "check-shrink-allocation"), ("shrink", "shrunk-shards-allocated"),
-        ("forcemerge", "segment-count"),
+        ("forcemerge", "check-ts-end-time-passed"), ("forcemerge", "segment-count"),
         ("delete", Leases), ("delete", "delete"),
         ("complete", "complete"),
     ];
@@ -32,7 +32,7 @@ internal sealed class LifecycleSteps(ClusterModel model, Rest rest, ClusterState
     public LifecycleProgress? Take(LifecycleProgress at, bool isPoll) => at.Step switch
     {
         "check-rollover-ready" when isPoll => RollOver(at),
-        Leases or "segment-count" when isPoll => Next(at),
+        Leases or "check-ts-end-time-passed" or "segment-count" when isPoll => Next(at),
         "allocate" => Set(at, "index.number_of_replicas", $"{ActionsOf(at)["allocate"]!["number_of_replicas"] ?? index.Replicas}"),
         "migrate" => Set(at, IndexState.TierSetting, at.Phase == "warm" ? "data_warm,data_hot" : "data_cold,data_warm,data_hot"),
         "check-allocation" or "check-migration" when IsStarted(index) => Next(at),

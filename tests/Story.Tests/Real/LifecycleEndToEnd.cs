@@ -52,9 +52,16 @@ internal static class LifecycleEndToEnd
     private static EndToEndTest Of<T>(string name, string promise, Func<T, Task> play) where T : LifecycleScenario, new() =>
         EndToEndTest.Of<T>(name, promise, async story =>
         {
-            await story.Ilm.DeleteAllDataAsync();
+            await ResetAsync(story.Ilm);
             await play(story);
         });
+
+    /// <summary>Removes what the previous test has left, also if it failed halfway.</summary>
+    private static async Task ResetAsync(Ilm ilm)
+    {
+        await ilm.DeleteAllDataAsync();
+        await ilm.AllocateAsync(null);
+    }
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
     {
@@ -67,7 +74,7 @@ internal static class LifecycleEndToEnd
     {
         var ilm = new Ilm(lab);
         var series = new ManagedSeries(lab, "cooling", isStream: true) { Replicas = 1 };
-        await ilm.DeleteAllDataAsync();
+        await ResetAsync(ilm);
         await series.BeginAsync();
         await series.ShrinkAsync();
         lab.Set("NodeGroups", Tiers);

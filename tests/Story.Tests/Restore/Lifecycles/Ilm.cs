@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
 using Quorum.Snapshots;
 
 namespace Quorum.Stories.Restore.Lifecycles;
@@ -113,7 +114,18 @@ internal sealed class Ilm(Lab lab)
         Assert.Fail($"{failure}:\n{string.Join('\n', steps)}");
     }
 
-    private async Task<JsonObject> ExplainAllAsync() => (await lab.GetAsync("/*/_ilm/explain?expand_wildcards=all"))["indices"]!.AsObject();
+    private async Task<JsonObject> ExplainAllAsync()
+    {
+        try
+        {
+            return (await lab.GetAsync("/*/_ilm/explain?expand_wildcards=all"))["indices"]!.AsObject();
+        }
+        catch (ElasticsearchException gone) when (gone.Type == "index_not_found_exception")
+        {
+            // Security replaces the wildcard with names, and ILM has deleted one of them before the master got the request.
+            return await ExplainAllAsync();
+        }
+    }
 
     private Task SetAsync(string setting, string? value) =>
         lab.SendAsync("PUT", "/_cluster/settings", $"{new JsonObject { ["persistent"] = new JsonObject { [setting] = value } }}");

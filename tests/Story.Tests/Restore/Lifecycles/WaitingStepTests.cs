@@ -18,7 +18,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         new(Gathering, Ilm.Shrink, Cause.Allocation),
         new(Swapping, Ilm.Shrink, Cause.Allocation, Replicas: 2),
         new($"warm/{Ilm.Leases}", Ilm.Shrink, Cause.Poll),
-        new("warm/segment-count", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
+        new("warm/check-ts-end-time-passed", """ "warm":{"actions":{"forcemerge":{"max_num_segments":1}}} """, Cause.Poll),
         new($"delete/{Ilm.Leases}", Ilm.Delete("0ms"), Cause.Poll),
     ];
 
