@@ -45,6 +45,15 @@ public sealed class ParameterStore(World world) : IEntryPart
 
     public IReadOnlyCollection<Parameter> All => _parameters.Values;
 
+    /// <summary>Makes the API's reads lag behind its writes. If null, every write is visible at once.</summary>
+    internal StaleReads? Stale { get; set; }
+
+    /// <summary>The names that a listing may show, in order.</summary>
+    internal IEnumerable<string> ListedNames => _parameters.Keys.Union(Stale?.Names ?? []).Order(StringComparer.Ordinal);
+
+    /// <summary>Returns the parameter as one read through the API sees it.</summary>
+    internal Parameter? Visible(string name) => Stale is null ? Find(name) : Stale.Read(name, Find(name));
+
     /// <summary>Null when there is none.</summary>
     public Parameter? Find(string name) => _parameters.GetValueOrDefault(name) ?? Public(name);
 

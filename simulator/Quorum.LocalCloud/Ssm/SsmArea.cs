@@ -37,10 +37,11 @@ internal static partial class SsmArea
         {
             var names = r.Texts("Names");
             if (names.Count is 0 or > MaxNames) throw new AwsException(Invalid, $"Names must have 1 to {MaxNames} elements.");
+            var found = names.Select(name => (Name: name, Parameter: Find(r, name))).ToList();
             return new
             {
-                Parameters = names.Select(name => Find(r, name)).OfType<Parameter>().Select(parameter => Show(r, parameter)),
-                InvalidParameters = names.Where(name => Find(r, name) is null),
+                Parameters = found.Select(each => each.Parameter).OfType<Parameter>().Select(parameter => Show(r, parameter)),
+                InvalidParameters = found.Where(each => each.Parameter is null).Select(each => each.Name),
             };
         });
         operations.Add(Target, "GetParametersByPath", r =>
@@ -51,10 +52,11 @@ internal static partial class SsmArea
                     Invalid,
                     "The parameter doesn't meet the parameter name requirements. It must begin with a forward slash \"/\".");
             if (ParameterStore.IsPublic(path)) throw AwsException.NotModelled("GetParametersByPath of AWS's public parameters");
-            var below = store.All.Where(p => p.Name.StartsWith(path, StringComparison.Ordinal)
-                && (r.Flag("Recursive") || !p.Name[path.Length..].Contains('/', StringComparison.Ordinal)));
+            var below = store.ListedNames.Where(name => name.StartsWith(path, StringComparison.Ordinal)
+                && (r.Flag("Recursive") || !name[path.Length..].Contains('/', StringComparison.Ordinal)));
             var (page, next) = r.Page(below.ToList(), PageForm.Ssm, MaxByPath);
-            return new { Parameters = page.Select(parameter => Show(r, parameter)), NextToken = next };
+            var visible = page.Select(store.Visible).OfType<Parameter>().ToList();
+            return new { Parameters = visible.Select(parameter => Show(r, parameter)), NextToken = next };
         });
         operations.Add(Target, "DescribeParameters", r =>
         {
@@ -77,7 +79,15 @@ internal static partial class SsmArea
                 NextToken = next,
             };
         });
-        operations.Add(Target, "DeleteParameter", r => store.Delete(ParameterStore.NameOf(r.Required("Name"))) ? null : throw NotFound(r));
+        operations.Add(Target, "DeleteParameter", r =>
+        {
+            var name = ParameterStore.NameOf(r.Required("Name"));
+            var former = store.Find(name);
+            if (!store.Delete(name)) throw NotFound(r);
+
+            store.Stale?.NoteChange(name, former);
+            return null;
+        });
 
         // Tags need a right of their own and mean nothing else here.
         operations.Add(Target, "AddTagsToResource", r =>
@@ -91,11 +101,14 @@ internal static partial class SsmArea
             var name = ParameterStore.NameOf(nameOrArn);
             // AWS publishes thousands, so "not found" would be untrue of most.
             if (ParameterStore.IsPublic(name) && store.Find(name) is null) throw AwsException.NotModelled($"the public parameter {name}");
-            if (name.Split(':', 2) is not [var plain, var selector]) return store.Find(name);
+            if (name.Split(':', 2) is not [var plain, var selector]) return store.Visible(name);
             if (r.Operation != "GetParameter" || !int.TryParse(selector, out var version))
                 throw AwsException.NotModelled($"{r.Operation} of a version or label");
-            return store.Find(plain) is null ? null
-                : store.Find(plain, version) ?? throw new AwsException("ParameterVersionNotFound", $"{plain} has no version {version}.");
+            if (store.Visible(plain) is not { } newest) return null;
+            if (version == newest.Version) return newest;
+
+            var earlier = version < newest.Version ? store.Find(plain, version) : null;
+            return earlier ?? throw new AwsException("ParameterVersionNotFound", $"{plain} has no version {version}.");
         }
 
         object Show(AwsRequest r, Parameter parameter) => new
@@ -162,6 +175,7 @@ internal static partial class SsmArea
             KeyId = request.Text("KeyId"),
             Description = request.Text("Description") ?? existing?.Description,
         });
+        store.Stale?.NoteChange(name, existing);
         return new { parameter.Version, parameter.Tier };
     }
 

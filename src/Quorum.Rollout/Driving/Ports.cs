@@ -101,7 +101,11 @@ public sealed record LockOwner(string Name, string Token)
 /// <param name="Held">True: the asking owner holds it.</param>
 /// <param name="Holder">Who holds it, for people.</param>
 /// <param name="Heartbeat">Its last heartbeat.</param>
-public sealed record LockAnswer(bool Held, string Holder, DateTimeOffset Heartbeat);
+public sealed record LockAnswer(bool Held, string Holder, DateTimeOffset Heartbeat)
+{
+    /// <summary>The latest time at which the previous holder can have written anything. Null if there was no previous holder.</summary>
+    internal DateTimeOffset? FormerHolderEnded { get; init; }
+}
 
 /// <summary>A call failed in a way that repeating may cure; its effect may have happened.</summary>
 public sealed class TransientPortException(string message, Exception? inner = null) : Exception(message, inner);

@@ -20,11 +20,15 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     /// <summary>The last heartbeats have failed, so the lock may have expired.</summary>
     internal bool IsInDoubt => _term is { IsRenewalOverdue: true };
 
+    /// <inheritdoc cref="LockAnswer.FormerHolderEnded"/>
+    internal DateTimeOffset? FormerHolderEnded { get; private set; }
+
     /// <exception cref="RollLockedException">Somebody who is alive holds it.</exception>
     public async ValueTask TakeAsync(string clusterName, CancellationToken cancellation)
     {
         if (owner.IsLent) return;
         DateTimeOffset? firstSeen = null;
+        var began = clock.Now;
         var errors = 0;
         var what = $"the lock of {clusterName}, which expires {Durations.Text(policy.Lock.Expiry)} after its holder's last heartbeat";
         await foreach (var _ in new Wait(what, Wait.NoLimit, policy.Lock.HeartbeatEvery / 4, clock).PollsAsync(cancellation))
@@ -36,12 +40,15 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
                 var answer = await store.AcquireAsync(owner, now, policy.Lock.Expiry, CancellationToken.None);
                 if (answer.Held)
                 {
+                    FormerHolderEnded = answer.FormerHolderEnded;
                     _heartbeat = now;
                     _term = new(now, policy.Lock, clock);
                     return;
                 }
                 // A holder whose heartbeat moves while we watch is alive; another one is waited out.
-                if (answer.Heartbeat > firstSeen) throw new RollLockedException(clusterName, answer, now - answer.Heartbeat);
+                // An earlier heartbeat proves nothing, because the store may be showing the last writes of a finished run late.
+                var isAlive = answer.Heartbeat > firstSeen && answer.Heartbeat > began;
+                if (isAlive) throw new RollLockedException(clusterName, answer, now - answer.Heartbeat);
                 if (firstSeen is null) WhenWaiting?.Invoke(answer.Holder);
                 firstSeen ??= answer.Heartbeat;
             }

@@ -5,6 +5,7 @@ using Quorum.Foundation;
 using Quorum.LocalCloud;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Host;
+using Quorum.LocalCloud.Ssm;
 
 namespace Quorum.Testing.Machine;
 
@@ -34,6 +35,8 @@ internal sealed class MemoryMachine : LocalMachine
     public Conditions Conditions => _network.Conditions;
 
     public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
+
+    public override bool HasStaleReads => _hosts.Values.Any(host => host.World.Get<ParameterStore>().Stale is not null);
 
     public static async Task<MemoryMachine> EnterAsync()
     {

@@ -20,6 +20,8 @@ public sealed class LockTests
     /// <summary>The versions of the lock's SSM parameter. A version that SSM has discarded is null.</summary>
     private readonly List<string?> _versions = [];
 
+    private DateTime? _writtenAt;
+
     private SsmLock Stored => new(new(Scripted.Client<IAmazonSimpleSystemsManagement>(Respond), "/quorum/test"));
 
     private RollLock Lock => new(_cluster, Ann, _cluster, Policy.Default, _cluster);
@@ -60,6 +62,29 @@ public sealed class LockTests
         _versions.AddRange([null, areGone ? null : HeldBy("Eve", follows: 1), HeldBy("Bob", follows: 1)]);
 
         Assert.Equal(holder, await Stored.HolderAsync(Make.Now, Expiry, default));
+    }
+
+    [Fact]
+    public async Task Acquire_WhileTheWinnersVersionIsNotVisible_HasToTryAgain()
+    {
+        _versions.AddRange(["free", null, HeldBy(Ann.Token, follows: 1)]);
+        _writtenAt = DateTime.UtcNow.AddHours(1);
+
+        await Assert.ThrowsAsync<TransientPortException>(() => Stored.AcquireAsync(Ann, Make.Now, Expiry, default));
+
+        _writtenAt = DateTime.UtcNow.AddHours(-1);
+        Assert.True((await Stored.AcquireAsync(Ann, Make.Now, Expiry, default)).Held);
+    }
+
+    [Fact]
+    public async Task Take_WhileTheLastHeartbeatsOfAFinishedRunAppear_WaitsForTheRelease()
+    {
+        var shown = new Queue<LockAnswer?>([new(false, "Bob", Make.Now.AddSeconds(-2)), new(false, "Bob", Make.Now), null]);
+        _cluster.Before = call => _cluster.Holder = call == "lock" ? shown.Dequeue() : _cluster.Holder;
+
+        await Lock.TakeAsync("q", default);
+
+        Assert.Empty(shown);
     }
 
     [Fact]
@@ -193,7 +218,7 @@ public sealed class LockTests
 
         var version = ((GetParameterRequest)request).Name.Split(':') is [_, var number] ? int.Parse(number, null) : _versions.Count;
         return _versions.ElementAtOrDefault(version - 1) is { } value
-            ? new GetParameterResponse { Parameter = new() { Value = value, Version = version } }
+            ? new GetParameterResponse { Parameter = new() { Value = value, Version = version, LastModifiedDate = _writtenAt } }
             : throw new ParameterNotFoundException("no such version") { StatusCode = HttpStatusCode.BadRequest };
     }
 }

@@ -3,12 +3,14 @@ using Amazon.EC2;
 using Amazon.ECR;
 using Amazon.ECS;
 using Amazon.KeyManagementService;
+using Amazon.Runtime;
 using Amazon.Runtime.Internal;
 using Amazon.S3;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Consistency;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Sharing;
@@ -97,13 +99,35 @@ public sealed partial class AwsClients
             PutParameterRequest request, CancellationToken cancellationToken = default) =>
             tags.PutAsync(request, () => base.PutParameterAsync(request, cancellationToken));
 
+        public override Task<GetParameterResponse> GetParameterAsync(
+            GetParameterRequest request, CancellationToken cancellationToken = default) =>
+            ReadAsync(request, reads => reads.GetAsync(request, base.GetParameterAsync), cancellationToken);
+
+        public override Task<GetParametersResponse> GetParametersAsync(
+            GetParametersRequest request, CancellationToken cancellationToken = default) =>
+            ReadAsync(request, reads => reads.GetAsync(request, base.GetParametersAsync), cancellationToken);
+
+        public override Task<GetParametersByPathResponse> GetParametersByPathAsync(
+            GetParametersByPathRequest request, CancellationToken cancellationToken = default) =>
+            ReadAsync(request, reads => reads.ListAsync(request, base.GetParametersByPathAsync), cancellationToken);
+
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
             base.CustomizeRuntimePipeline(pipeline);
             PacedRetries.AddTo(pipeline, Config, aws._pace);
             SafeRetries.AddTo(pipeline);
+            pipeline.AddHandler(aws._parameters.NewRecorder());
             pipeline.AddHandler(new AwsChanges(aws.Changes));
             if (facts is not null) pipeline.AddHandler(new SharedReads(facts));
+        }
+
+        // Parameters are cached here instead of in the pipeline, so that a stale response never enters the cache.
+        private Task<T> ReadAsync<T>(AmazonWebServiceRequest request, Func<ConsistentReads, Task<T>> read, CancellationToken cancellation)
+        {
+            var reads = new ConsistentReads(aws._parameters, cancellation);
+            return facts is not null && SharedReads.KeyOfParameters(request) is { } key
+                ? facts.ReadAsync(key, () => read(reads), cancellation)
+                : read(reads);
         }
     }
 

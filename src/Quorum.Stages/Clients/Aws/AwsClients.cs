@@ -9,6 +9,7 @@ using Amazon.S3;
 using Amazon.SecurityToken;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Aws;
+using Quorum.Clients.Aws.Consistency;
 using Quorum.Clients.Aws.Pacing;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Internet;
@@ -30,6 +31,7 @@ public sealed partial class AwsClients : IDisposable
     private readonly Lock _lock = new();
     private readonly UserCredentials _user = new();
     private readonly AwsPace _pace = new();
+    private readonly KnownParameters _parameters = new();
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
     private IAmazonECR? _ecr;

@@ -5,6 +5,9 @@ internal class LocalMachine
 {
     public static LocalMachine Current { get; protected set; } = new();
 
+    /// <summary>Whether the embedded SSM may return an old value after a write, as AWS may. Only tests switch that on.</summary>
+    public virtual bool HasStaleReads => false;
+
     public virtual bool IsFree(int port) => LocalPorts.IsFree(port);
 
     public virtual bool HasExited(int pid) => !Processes.IsAlive(pid);

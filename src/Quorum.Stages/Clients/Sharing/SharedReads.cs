@@ -29,12 +29,18 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
         }
     }
 
-    private static FactKey? KeyOf(AmazonWebServiceRequest request) => request switch
+    /// <summary>Returns the key under which the SSM client caches a read of parameters, or null if it must not be cached.</summary>
+    public static FactKey? KeyOfParameters(AmazonWebServiceRequest request) => request switch
     {
-        Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
         GetParameterRequest get when !IsTheLock(get.Name) => new(Topic.Parameter, Describe(request), get.Name.Split(':')[0]),
         GetParametersRequest get when !get.Names.Exists(IsTheLock) => new(Topic.Parameter, Describe(request), CommonStart(get.Names)),
         GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
+        _ => null,
+    };
+
+    private static FactKey? KeyOf(AmazonWebServiceRequest request) => request switch
+    {
+        Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
 
         // The status of an SSM command or session is not cached, because it can change at any time. ECR tokens are not cached, because a
         // caller that requests one needs a new token.

@@ -1,3 +1,4 @@
+using Quorum.Clients.Local;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Roll;
@@ -8,6 +9,9 @@ namespace Quorum.Cluster.Records;
 /// <summary>Holds the cluster lock for a run. Calls can be nested, and only the outermost call acquires and releases the lock.</summary>
 internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
 {
+    /// <summary>How long SSM gets to show the previous holder's last writes. After that, the run accepts what SSM returns.</summary>
+    private static readonly TimeSpan Handover = TimeSpan.FromSeconds(5);
+
     private readonly LockOwner _owner = new(
         $"{Who} on {Environment.MachineName} (process {Environment.ProcessId})", $"{Guid.NewGuid():n}");
 
@@ -96,12 +100,25 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         };
         await taken.TakeAsync(context.Settings.ClusterName, cancellation);
 
-        // Discard cached values, because the previous lock holder may have changed anything.
-        context.Facts.Discard();
-
         var end = new TaskCompletionSource();
         _held = (taken, end, taken.KeepDuringAsync(end.Task));
         context.Aws.Permit = PermitAsync;
+        await AwaitHandoverAsync(taken.FormerHolderEnded);
+
+        // Discard cached values, because the previous lock holder may have changed anything.
+        context.Facts.Discard();
+    }
+
+    private async Task AwaitHandoverAsync(DateTimeOffset? formerHolderEnded)
+    {
+        var mayBeStale = !context.Settings.OnThisMachine || LocalMachine.Current.HasStaleReads;
+        var isRecent = context.PlainClock.Now - formerHolderEnded < Handover;
+        if (!mayBeStale || !isRecent) return;
+
+        context.Say($"The previous run has just ended. Waiting {Durations.Text(Handover)}, so that SSM shows its last changes.");
+
+        // The wait cannot be cancelled, because the caller could not release the lock yet.
+        await context.PlainClock.Delay(Handover, CancellationToken.None);
     }
 
     private async Task<Action?> PermitAsync()

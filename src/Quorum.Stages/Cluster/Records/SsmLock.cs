@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws;
 using Quorum.Clients.Changes;
 using Quorum.Clients.Local;
 using Quorum.Rollout;
@@ -39,7 +40,7 @@ internal sealed class SsmLock(RecordStore records)
 
     public async Task<string?> HolderAsync(DateTimeOffset now, TimeSpan expiry, CancellationToken cancellation)
     {
-        var (held, _) = await ReadAsync(cancellation);
+        var (held, _, _) = await ReadAsync(cancellation);
         return IsAlive(held, now, expiry) ? held.Name : null;
     }
 
@@ -48,36 +49,47 @@ internal sealed class SsmLock(RecordStore records)
     {
         for (var tries = 0; tries < Tries; tries++)
         {
-            var (held, version) = await ReadAsync(cancellation);
+            var (held, version, writtenAt) = await ReadAsync(cancellation);
             if (!allowed(held)) return new(false, held.Name, held.Heartbeat);
 
             var text = JsonSerializer.Serialize(next with { Follows = version }, RollJson.Default.LockText);
             var written = await records.WriteAsync(RecordName.Lock, text, cancellation, overwrite: version > 0);
-            if (written == version + 1) return new(true, next.Name, next.Heartbeat);
+            if (written != version + 1) continue;
+
+            // A holder that did not release the lock may have worked on after its last heartbeat.
+            var formerEnd = held.Token == Free.Token ? writtenAt : next.Heartbeat;
+            return new(true, next.Name, next.Heartbeat) { FormerHolderEnded = formerEnd };
         }
         throw new TransientPortException(
             $"ssm:PutParameter {records.ParameterOf(RecordName.Lock)}: "
             + $"other runs are competing for the lock, and wrote it first in each of {Tries} attempts");
     }
 
-    /// <returns>The last valid lock value, and the parameter's newest version (0 if the parameter does not exist).</returns>
-    private async Task<(LockText Held, long Version)> ReadAsync(CancellationToken cancellation)
+    /// <returns>The last valid lock value, and the number and time of the newest version (0 and null without a parameter).</returns>
+    private async Task<(LockText Held, long Version, DateTimeOffset? WrittenAt)> ReadAsync(CancellationToken cancellation)
     {
         var newest = await records.FindAsync(RecordName.Lock, cancellation);
         var held = Parse(newest);
         var version = newest?.Version ?? 0;
+        DateTimeOffset? writtenAt = newest?.LastModifiedDate?.ToUniversalTime();
 
         // Go back through the SSM parameter's history to find who really holds the lock. The newest value may be from a run that lost a
         // race: if two runs read version 4 and both write, the winner is in version 5 and the loser in version 6.
         for (var before = version - 1; before > 0 && held.Follows != 0 && held.Follows != before; before--)
         {
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
+
+            // A missing version may be the winner's. It can be ignored only when a lock of that age would have expired.
+            if (earlier is null && Wire.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw NotVisible(before);
             if (earlier is null) break;
 
             held = Parse(earlier);
         }
-        return (held, version);
+        return (held, version, writtenAt);
     }
+
+    private TransientPortException NotVisible(long version) => new(
+        $"ssm:GetParameter {records.ParameterOf(RecordName.Lock)}: SSM does not show version {version} yet, so the holder is unknown");
 
     // A missing or malformed lock record counts as a free lock.
     private static LockText Parse(Parameter? parameter) => RecordStore.Parse<LockText>(parameter?.Value, RollJson.Default.Options) ?? Free;

@@ -1,0 +1,133 @@
+using Amazon.Runtime;
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Aws.Consistency;
+
+/// <summary>
+/// Lets a run read its own writes, although Parameter Store is eventually consistent. Every read goes to SSM, so that it also sees other
+/// runs' writes. It is repeated while the response is older than this run's last change, and fails after <see cref="Limit"/>.
+/// </summary>
+internal sealed class ConsistentReads(KnownParameters known, CancellationToken cancellation)
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    private static readonly Func<int, TimeSpan> Pauses = Wait.Growing(TimeSpan.FromMilliseconds(600), TimeSpan.FromSeconds(2));
+
+    public async Task<GetParameterResponse> GetAsync(
+        GetParameterRequest request, Func<GetParameterRequest, CancellationToken, Task<GetParameterResponse>> send)
+    {
+        var attempt = await ReadAsync(AttemptAsync, FoundBy, name => Selects(request.Name, name), request.WithDecryption);
+        return await attempt;
+
+        async Task<Task<GetParameterResponse>> AttemptAsync()
+        {
+            try
+            {
+                return Task.FromResult(await send(request, cancellation));
+            }
+            catch (Exception missing) when (missing is ParameterNotFoundException or ParameterVersionNotFoundException)
+            {
+                // "Not found" can be stale too, so the error is thrown only after the check.
+                return Task.FromException<GetParameterResponse>(missing);
+            }
+        }
+
+        static List<Parameter> FoundBy(Task<GetParameterResponse> done) => done.Exception is null ? [done.Result.Parameter] : [];
+    }
+
+    public Task<GetParametersResponse> GetAsync(
+        GetParametersRequest request, Func<GetParametersRequest, CancellationToken, Task<GetParametersResponse>> send) => ReadAsync(
+        () => send(request, cancellation),
+        response => response.Parameters,
+        name => request.Names.Exists(selector => Selects(selector, name)),
+        request.WithDecryption);
+
+    /// <summary>
+    /// Lists a path. If the run has changed a parameter below it, all pages are returned as one, because only the complete listing shows
+    /// that a name is missing.
+    /// </summary>
+    public Task<GetParametersByPathResponse> ListAsync(
+        GetParametersByPathRequest request, Func<GetParametersByPathRequest, CancellationToken, Task<GetParametersByPathResponse>> send)
+    {
+        var isWhole = string.IsNullOrEmpty(request.NextToken) && request.ParameterFilters is null or [];
+        var isChecked = isWhole && known.Snapshot.Any(each => each.Value.IsChanged && IsListed(each.Key));
+        return ReadAsync(ReadPagesAsync, response => response.Parameters, name => isChecked && IsListed(name), request.WithDecryption);
+
+        bool IsListed(string name)
+        {
+            var path = $"{request.Path.TrimEnd('/')}/";
+            return name.StartsWith(path, StringComparison.Ordinal) && (request.Recursive == true || name.LastIndexOf('/') < path.Length);
+        }
+
+        async Task<GetParametersByPathResponse> ReadPagesAsync()
+        {
+            var all = await send(request, cancellation);
+            while (isChecked && !string.IsNullOrEmpty(all.NextToken))
+            {
+                var page = await send(NextPage(request, all.NextToken), cancellation);
+                all.Parameters = [.. all.Parameters ?? [], .. page.Parameters ?? []];
+                all.NextToken = page.NextToken;
+            }
+
+            return all;
+        }
+    }
+
+    private static GetParametersByPathRequest NextPage(GetParametersByPathRequest first, string token) => new()
+    {
+        Path = first.Path,
+        Recursive = first.Recursive,
+        WithDecryption = first.WithDecryption,
+        MaxResults = first.MaxResults,
+        NextToken = token,
+    };
+
+    /// <summary>Returns true if a request asks for the parameter's newest version, or for the version that this run wrote last.</summary>
+    /// <param name="selector">A name or an ARN, optionally followed by <c>:VERSION</c>.</param>
+    private bool Selects(string selector, string name) => selector.Split(":parameter", 2)[^1].Split(':') switch
+    {
+        [var plain] => plain == name,
+        [var plain, var version] => plain == name && known.Snapshot[name].IsLastWrite(version),
+        _ => false,
+    };
+
+    private async Task<T> ReadAsync<T>(Func<Task<T>> read, Func<T, List<Parameter>?> contentOf, Predicate<string> isAsked, bool? decrypts)
+    {
+        var atTheStart = known.Snapshot;
+        var changed = atTheStart.Keys.Where(name => atTheStart[name].IsChanged && isAsked(name)).ToList();
+        var response = await read();
+        if (changed.Exists(IsStale)) await RepeatAsync();
+
+        foreach (var found in contentOf(response) ?? [])
+        {
+            if (found?.Name is not null) known.NoteRead(found);
+        }
+
+        return response;
+
+        async Task RepeatAsync()
+        {
+            var wait = new Wait("SSM to show this run's changes", Limit, Pauses, Wire.Clock);
+            await foreach (var _ in wait.PollsAsync(cancellation).Skip(1))
+            {
+                response = await read();
+                if (!changed.Exists(IsStale)) return;
+            }
+
+            var names = Words.List(changed.FindAll(IsStale).Order(StringComparer.Ordinal));
+            throw new AmazonServiceException($"SSM does not show this run's change to {names} after {Durations.Text(Limit)}")
+            {
+                ErrorCode = "StaleRead",
+            };
+        }
+
+        // The run may change the parameter again during the wait, for example with a heartbeat. Either state is then new enough.
+        bool IsStale(string name)
+        {
+            var found = contentOf(response)?.Find(parameter => parameter.Name == name);
+            KnownParameter[] states = [atTheStart[name], known.Snapshot[name]];
+            return !states.Any(state => state.Accepts(found, decrypts == true, Wire.Clock.Now));
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using Amazon.Runtime;
+using Amazon.Runtime.Internal;
+using Amazon.SimpleSystemsManagement.Model;
+
+namespace Quorum.Clients.Aws.Consistency;
+
+/// <summary>Remembers what one run has done with each SSM parameter.</summary>
+internal sealed class KnownParameters
+{
+    private ImmutableDictionary<string, KnownParameter> _all = ImmutableDictionary<string, KnownParameter>.Empty;
+
+    public ImmutableDictionary<string, KnownParameter> Snapshot => Volatile.Read(ref _all);
+
+    /// <summary>
+    /// Creates the handler that records the writes. Add it below the cache, so that a write is known before the cache accepts a new read.
+    /// </summary>
+    public PipelineHandler NewRecorder() => new Recorder(this);
+
+    public void NoteRead(Parameter found) => Note(found.Name, known => known.AfterRead(found, Wire.Clock.Now));
+
+    private void Note(string name, Func<KnownParameter, KnownParameter> change) =>
+        ImmutableInterlocked.AddOrUpdate(ref _all, name, _ => change(KnownParameter.Nothing), (_, known) => change(known));
+
+    private sealed class Recorder(KnownParameters parameters) : PipelineHandler
+    {
+        public override async Task<T> InvokeAsync<T>(IExecutionContext executionContext)
+        {
+            var request = executionContext.RequestContext.OriginalRequest;
+            try
+            {
+                var response = await base.InvokeAsync<T>(executionContext);
+                Record(request, response);
+                return response;
+            }
+            catch (AmazonServiceException refusal)
+            {
+                Record(request, refusal);
+                throw;
+            }
+        }
+
+        private void Record(AmazonWebServiceRequest request, object outcome)
+        {
+            switch (request, outcome)
+            {
+                case (PutParameterRequest put, PutParameterResponse { Version: { } version }):
+                    parameters.Note(put.Name, known => known.AfterPut(version, put.Value, Wire.Clock.Now));
+                    break;
+                case (PutParameterRequest put, ParameterAlreadyExistsException):
+                    parameters.Note(put.Name, known => known.AfterRefusedCreate(Wire.Clock.Now));
+                    break;
+                case (DeleteParameterRequest delete, DeleteParameterResponse or ParameterNotFoundException):
+                    parameters.Note(delete.Name, known => known.AfterDelete(Wire.Clock.Now));
+                    break;
+            }
+        }
+    }
+}

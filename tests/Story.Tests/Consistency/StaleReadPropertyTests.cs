@@ -1,0 +1,57 @@
+using Quorum.Models.Kernel;
+using Quorum.Stories.Interruptions;
+using Quorum.Stories.Interruptions.Ends;
+
+namespace Quorum.Stories.Consistency;
+
+/// <summary>
+/// SSM returns earlier values for a few seconds after each write. Every changing command, and a second command that follows it at once,
+/// must end as they do without that lag.
+/// </summary>
+public sealed class StaleReadPropertyTests
+{
+    private static readonly string[] Sample = ["first-deploy", "application-rotate"];
+
+    public static IEnumerable<TheoryDataRow<string>> Names =>
+        from situation in Situations.All
+        let tier = Sample.Contains(situation.Name) ? Tier.Test : Tier.Scheduled
+        select new TheoryDataRow<string>(situation.Name).WithTrait(Tier.Name, tier);
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Commands_WhileSsmReturnsOldValues_EndAsUsual(string name)
+    {
+        var situation = Situations.Named(name);
+        await using var lab = await Lab.OpenAsync(situation.Shape);
+        await situation.SetUp(lab);
+        var start = await lab.SaveAsync();
+        await lab.RestoreAsync(start);
+        var origin = await Origin.ReadAsync(lab);
+        var expected = await RunBothAsync();
+
+        SeededRandom?[] chances = [null, new SeededRandom(SampleSeed.Value).Fork(name)];
+        foreach (var chance in chances)
+        {
+            await lab.RestoreAsync(start);
+            var stale = StaleSsm.Begin(lab, StaleSsm.Lag, chance);
+
+            var differences = (await RunBothAsync()).DifferencesFrom(expected);
+
+            Assert.True(differences is [], $"{string.Join('\n', differences)}\n{lab.Printed}");
+            Assert.NotEqual(0, stale.Count);
+        }
+
+        async Task<Facts> RunBothAsync()
+        {
+            await lab.MustAsync(situation.Command);
+            var next = await lab.RunAsync(situation.Others[0]);
+            StaleSsm.End(lab);
+
+            var facts = await Facts.ReadAsync(lab, origin);
+            var history = await lab.RunAsync("History");
+            facts.Add("the second command succeeds", $"{next.Succeeded}");
+            facts.Add("lines of the history", $"{history.Output.Split('\n').Length}");
+            return facts;
+        }
+    }
+}
