@@ -22,6 +22,9 @@ public sealed class CertificateRotation(
     /// </summary>
     public bool ClientsRestarted { get; init; }
 
+    /// <summary>Returns the slots that ECS shows with other certificates or CAs than those of the given state.</summary>
+    internal Func<TlsState, CancellationToken, Task<List<string>>> SlotsBehind { get; init; } = (_, _) => Task.FromResult<List<string>>([]);
+
     /// <returns>When the new certificates expire; null when the rotation waits for the clients.</returns>
     public async Task<DateTimeOffset?> RunAsync(CancellationToken cancellation)
     {
@@ -35,25 +38,32 @@ public sealed class CertificateRotation(
         if (state.Step is null) state = await TrustBothAsync(state, cancellation);
         if (state.Step == RotationStep.Trust)
         {
-            state = await RollAsync("roll 1 of 3: making every slot trust both the old and the new CA", cancellation);
+            state = await RollAsync(state, "roll 1 of 3: making every slot trust both the old and the new CA", cancellation);
             if (!ClientsRestarted && state.Https is null && (await store.NamesAsync(names.Logins, cancellation)).Count > 0) return null;
             state = await IssueAsync(state, cancellation);
         }
         if (state.Step == RotationStep.Certificates)
         {
-            state = await RollAsync("roll 2 of 3: giving every slot its new certificate", cancellation);
+            state = await RollAsync(state, "roll 2 of 3: giving every slot its new certificate", cancellation);
             await rescue.RetireAsync(state, cancellation);
             state = await DropOldAsync(state, cancellation);
         }
-        state = await RollAsync("roll 3 of 3: removing the old CA from every slot", cancellation);
+        state = await RollAsync(state, "roll 3 of 3: removing the old CA from every slot", cancellation);
         await SaveAsync(state with { Step = null }, cancellation);
         return state.Signed?.Ends ?? clock.Now + CertificateAuthority.NodeValidity;
     }
 
+    /// <summary>Rolls, and confirms the result in ECS. The next step would lock out any node that has missed this one.</summary>
     /// <returns>The SSM parameter <c>tls/state</c>, read again because the roll may have updated its certificate dates.</returns>
-    private async Task<TlsState> RollAsync(string what, CancellationToken cancellation)
+    private async Task<TlsState> RollAsync(TlsState state, string what, CancellationToken cancellation)
     {
         await roll(what, cancellation);
+        if (await SlotsBehind(state, cancellation) is [_, ..] missed)
+        {
+            await roll($"{what} (once more, for {Words.List(missed)})", cancellation);
+            if (await SlotsBehind(state, cancellation) is [_, ..] behind) throw Halted(what, behind);
+        }
+
         return (await material.StateAsync(cancellation))!;
     }
 
@@ -109,6 +119,12 @@ public sealed class CertificateRotation(
         await store.WriteAsync(names.TlsState, state.ToText(), overwrite: true, cancellation);
         return state;
     }
+
+    private static StageException Halted(string what, List<string> slots) => new(
+        $"The rotation has halted after two attempts at {what}. "
+            + $"ECS still shows the previous certificates or CAs for {Words.List(slots)}.",
+        $"make sure that nothing else changes these slots' ECS services, then run {Advice.RotateSecrets}\n"
+            + $"to see the state of each slot, run {Advice.Status}");
 
     private StageException Gone() =>
         new(

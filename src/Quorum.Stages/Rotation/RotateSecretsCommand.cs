@@ -150,6 +150,7 @@ internal sealed record RotateSecretsCommand : Command
             secrets.Store, secrets.Names, cluster.Infra, secrets.Material, RollAsync, run.Context.Clock)
         {
             ClientsRestarted = run.Settings.ClientsRestarted,
+            SlotsBehind = new CertificatesInEcs(cluster).SlotsBehindAsync,
         };
 
         var until = await rotation.RunAsync(run.Cancellation);

@@ -11,7 +11,7 @@ namespace Quorum.Cluster.Slots;
 /// <summary>A slot's task definition revision. Each method returns a changed copy, and registers nothing.</summary>
 internal sealed class Revision(TaskDefinition definition)
 {
-    private const string HeapVariable = "ES_JAVA_OPTS", ZoneVariable = "node.attr.zone";
+    private const string HeapVariable = "ES_JAVA_OPTS", ZoneVariable = "node.attr.zone", TrustVariable = "QUORUM_TLS_TRUST";
 
     public TaskDefinition Definition => definition;
 
@@ -34,6 +34,14 @@ internal sealed class Revision(TaskDefinition definition)
     private IReadOnlyDictionary<string, long> Fingerprint => SecureSettings.Parse(Variable(SecureSettings.Variable)).Versions;
 
     public bool HasTheContentOf(Revision other) => TaskDefinitionContent.Of(definition) == TaskDefinitionContent.Of(other.Definition);
+
+    /// <summary>Returns whether a task of this revision gets the given certificates and trusted CAs.</summary>
+    public bool HasCertificates(TaskSecrets secrets, string slot)
+    {
+        var present = (Container.Secrets ?? []).Select(secret => (secret.Name, secret.ValueFrom));
+        var wanted = secrets.For(slot).Where(secret => TaskSecrets.IsOfACertificate(secret.Key));
+        return Variable(TrustVariable) == secrets.Tls?.TrustLabel && wanted.All(secret => present.Contains((secret.Key, secret.Value)));
+    }
 
     /// <summary>Returns whether the later revision has any change that a rollback would revert.</summary>
     public bool IsChangedIn(Revision later) => !In(later).HasTheContentOf(later);
@@ -117,7 +125,7 @@ internal sealed class Revision(TaskDefinition definition)
     }
 
     private static bool FollowsTheSite(string variable) =>
-        variable is "QUORUM_TLS_TRUST" or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
+        variable is TrustVariable or "network.host" or "path.repo" or "cluster.routing.allocation.awareness.force.zone.values";
 
     /// <summary>
     /// Returns true for an environment variable that only some Elasticsearch versions support. A rollback copies such a variable from the
