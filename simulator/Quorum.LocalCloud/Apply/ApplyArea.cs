@@ -40,8 +40,11 @@ internal static class ApplyArea
         app.MapOwn("PUT", "refusals/{name}", context => Answer(() => provider.Refused.Add(NameIn(context))));
         app.MapOwn("DELETE", "refusals/{name}", context => Answer(() => provider.Refused.Remove(NameIn(context))));
         app.MapOwn("PUT", "lost-answers/{name}", context => Answer(() => provider.Unanswered.Add(NameIn(context))));
+        app.MapOwn("PUT", "lost-creates/{name}", context => Answer(() => provider.UnansweredCreates.Add(NameIn(context))));
         app.MapOwn("PUT", "unreadable/{name}", context => Answer(() => provider.Unreadable.Add(NameIn(context))));
         app.MapOwn("DELETE", "unreadable/{name}", context => Answer(() => provider.Unreadable.Remove(NameIn(context))));
+        app.MapOwn("PUT", "denied-types/{*name}", context => Answer(() => provider.Denied.All.Add(NameIn(context))));
+        app.MapOwn("PUT", "tagged-at-creation/{name}", context => Answer(() => provider.TaggedAtCreation.Add(NameIn(context))));
         app.MapOwn("PUT", "company", async context =>
         {
             var rules = await JsonSerializer.DeserializeAsync<CompanyRules>(context.Request.Body, Graph.Json);
@@ -63,10 +66,11 @@ internal static class ApplyArea
         {
             resource,
             isIntact = effects.IsIntact(resource),
-            awsId = LookupArea.IdOf(resource, inventory),
+            awsId = world.Get<Provider>().Successors.Contains(resource) ? resource.Id : LookupArea.IdOf(resource, inventory),
             readError = world.Get<Provider>().Unreadable.Contains(resource.Name) ? "ServiceUnavailable: it could not be read" : null,
         });
-        return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList() };
+        var deniedReads = world.Get<Provider>().Denied.All.ToDictionary(type => type, type => DeniedTypes.ErrorOf("Get", type));
+        return new { isOfARelease = inventory.Applied.Count > 0, resources = resources.ToList(), deniedReads };
     }
 
     private static async Task<object> ApplyAsync(World world, HttpContext context, bool isChecked)
@@ -88,6 +92,7 @@ internal static class ApplyArea
         var graph = await ReadAsync(world, context);
         if (graph.Resources is not [var resource]) throw new FormatException("the graph must contain exactly one resource");
 
+        var declaredTags = resource.Tags().Count;
         var isGone = world.Do(() =>
         {
             SettleRegion(world, graph);
@@ -101,7 +106,7 @@ internal static class ApplyArea
         // Save deletions before responding. If a crash loses a deletion, the leftover resource blocks a later create. A lost create is
         // harmless, because a refresh detects it.
         if (isGone && !ResourceTypes.Overwritten.Contains(resource.Type)) await world.State.SavedAsync();
-        return new { };
+        return new { outputs = world.Do(() => resource.Tags().Count > declaredTags ? resource.Inputs.DeepClone() : null) };
     }
 
     private static async Task<Graph> ReadAsync(World world, HttpContext context)

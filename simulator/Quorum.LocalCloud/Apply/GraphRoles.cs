@@ -7,8 +7,9 @@ internal static class GraphRoles
 {
     private const string
         RoleType = "aws:iam/role:Role", InlineType = "aws:iam/rolePolicy:RolePolicy", PolicyType = "aws:iam/policy:Policy",
-        AttachmentType = "aws:iam/rolePolicyAttachment:RolePolicyAttachment", ProfileType = "aws:iam/instanceProfile:InstanceProfile",
-        ProviderType = "aws:iam/openIdConnectProvider:OpenIdConnectProvider";
+        AttachmentType = "aws:iam/rolePolicyAttachment:RolePolicyAttachment", ProfileType = "aws:iam/instanceProfile:InstanceProfile";
+
+    public const string ProviderType = "aws:iam/openIdConnectProvider:OpenIdConnectProvider";
 
     public static readonly IReadOnlyList<string> Types = [RoleType, InlineType, PolicyType, AttachmentType, ProfileType, ProviderType];
 

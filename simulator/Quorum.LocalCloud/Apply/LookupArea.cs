@@ -44,6 +44,7 @@ internal sealed class LookupArea(ResourceStore store)
         operations.Add(AwsXml.Ec2, "DescribeNetworkInterfaces", call => NetworkInterfaces.Describe(call, world.Get<ResourceStore>().Graph));
         area.MapBalancing(world, operations);
         area.MapKeys(operations);
+        IdentityProviderCalls.Map(world.Get<ResourceStore>(), operations);
         new ZoneCalls(world).Map(operations);
     }
 

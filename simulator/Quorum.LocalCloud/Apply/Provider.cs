@@ -8,14 +8,24 @@ namespace Quorum.LocalCloud.Apply;
 /// </summary>
 internal sealed class Provider(World world, ResourceStore store)
 {
+    public const string ToolsTag = "CreatedBy";
+
     /// <summary>The names of resources for which every change fails with a quota error. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Refused { get; } = [];
 
     /// <summary>The names of resources whose next change succeeds but returns no response. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Unanswered { get; } = [];
 
+    /// <summary>Like <see cref="Unanswered"/>, but only for a create, which in a replacement may follow a delete.</summary>
+    public HashSet<string> UnansweredCreates { get; } = [];
+
     /// <summary>The names of resources whose refresh fails. Rehearsals use this to inject faults.</summary>
     public HashSet<string> Unreadable { get; } = [];
+
+    /// <summary>The names of resources that a company's tool tags with <see cref="ToolsTag"/> while they are being created.</summary>
+    public HashSet<string> TaggedAtCreation { get; } = [];
+
+    public DeniedTypes Denied { get; } = new();
 
     /// <summary>Simulates a new account that cannot create load balancers until AWS Support lifts the restriction.</summary>
     public bool RefusesBalancers { get; set; }
@@ -24,6 +34,8 @@ internal sealed class Provider(World world, ResourceStore store)
     public CompanyRules? Company { get; set; }
 
     public ResourceEffects Effects => new(world, world.Get<Inventory>(), store.Graph);
+
+    public SuccessorVolumes Successors => new(store, world.Get<Inventory>());
 
     private AccountRules Rules => new(world, store.Graph);
 
@@ -34,7 +46,10 @@ internal sealed class Provider(World world, ResourceStore store)
         if (RefusesBalancers && resource.Type == ResourceTypes.Balancer)
             throw new RefusedException("OperationNotPermitted: This AWS account currently does not support creating load balancers.");
 
-        Require(resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
+        Require("Create", resource, Rules.CreationProblems(resource).Concat(Rules.NameConflicts(resource)));
+        if (UnansweredCreates.Remove(resource.Name)) Unanswered.Add(resource.Name);
+        if (TaggedAtCreation.Contains(resource.Name)) resource.Inputs["tags"]![ToolsTag] = "a tool";
+        if (Successors.TryAdd(resource, world.UtcNow)) return;
 
         var hasRoom = resource.Type == ResourceTypes.Volume && Effects.ReleaseUntaggedVolume(resource);
         if (hasRoom || store.Find(resource.Urn) is null || ResourceTypes.Overwritten.Contains(resource.Type)) Put(resource);
@@ -44,7 +59,7 @@ internal sealed class Provider(World world, ResourceStore store)
 
     public void Update(GraphResource resource)
     {
-        Require(resource, Rules.CreationProblems(resource));
+        Require("Update", resource, Rules.CreationProblems(resource));
         if (resource.Custom && store.Find(resource.Urn) is null) throw new RefusedException($"NotFound: {resource.AwsName} does not exist");
 
         // If the list of target groups is omitted, the provider leaves them attached. Only an empty list detaches them.
@@ -57,9 +72,16 @@ internal sealed class Provider(World world, ResourceStore store)
     /// <summary>Deletes a resource. The call also succeeds if the resource no longer exists.</summary>
     public void Delete(GraphResource asked)
     {
+        if (Successors.Contains(asked))
+        {
+            Require("Delete", asked, []);
+            Successors.Remove(asked);
+            return;
+        }
+
         if (store.Find(asked.Urn) is not { } resource) return;
 
-        Require(resource, Rules.DeletionProblems(resource));
+        Require("Delete", resource, Rules.DeletionProblems(resource));
         Remove(resource);
     }
 
@@ -77,6 +99,7 @@ internal sealed class Provider(World world, ResourceStore store)
         store.Remove(resource.Urn);
         if (resource.Type == GraphTopics.TopicType) RemoveSubscriptions(resource);
         Effects.Remove(resource);
+        if (Successors.Promote(resource) is { } successor) Put(successor);
     }
 
     /// <summary>Removes a topic's subscriptions, as SNS does when the topic is deleted.</summary>
@@ -86,8 +109,9 @@ internal sealed class Provider(World world, ResourceStore store)
         foreach (var each in all.Where(each => each.Text("topic")?.Split(':')[^1] == topic.AwsName)) store.Remove(each.Urn);
     }
 
-    private void Require(GraphResource resource, IEnumerable<string> problems)
+    private void Require(string verb, GraphResource resource, IEnumerable<string> problems)
     {
+        if (Denied.All.Contains(resource.Type)) throw new RefusedException(DeniedTypes.ErrorOf(verb, resource.Type));
         if (Refused.Contains(resource.Name)) throw new RefusedException("LimitExceeded: the account's quota does not allow it");
         if (problems.ToList() is [_, ..] found) throw new RefusedException(string.Join("; ", found));
     }

@@ -35,7 +35,7 @@ internal sealed class ResourceStore(World world) : IEntryPart
         foreach (var (key, value) in entries) _all[key] = value.Deserialize<GraphResource>(Graph.Json)!;
     }
 
-    private void Put(string key, GraphResource resource)
+    public void Put(string key, GraphResource resource)
     {
         _all[key] = resource;
         world.State.Changed(Name, key);

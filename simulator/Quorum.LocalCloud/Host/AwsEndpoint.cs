@@ -38,7 +38,7 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
                 throw new AwsException(
                     "MissingAction",
                     "The embedded AWS cannot identify the operation: the request has neither an X-Amz-Target header nor an Action.");
-            var (region, key) = Identify(context.Request, body, operation);
+            var (region, key) = Identify(context.Request, body, target, operation);
             var handler = operations.Find(target, operation, isJson ? "UnknownOperationException" : "InvalidAction");
             var request = new AwsRequest(world, operation, region, key, isJson ? ParseObject(body) : fields) { Answered = answered.Task };
             answer = await AnswerAsync(request, target, () =>
@@ -97,17 +97,19 @@ internal sealed class AwsEndpoint(World world, AwsOperations operations, Callers
         // Anyone may call GetCallerIdentity.
         if (action != "sts:GetCallerIdentity") sessions?.Require(request, rights);
 
+        if (world.Find<Provider>()?.Denied.Covers(request.Operation) == true)
+            throw new AwsException("AccessDenied", DeniedTypes.Reason(action), StatusCodes.Status403Forbidden);
         if (world.Find<Provider>()?.Company?.Against(request).ToList() is [_, ..] lacks)
             throw new AwsException(
                 "AccessDeniedException", $"{action} is denied {CompanyRules.Denial}: it lacks {string.Join(", ", lacks)}");
     }
 
-    private (string Region, string AccessKeyId) Identify(HttpRequest request, byte[] body, string operation)
+    private (string Region, string AccessKeyId) Identify(HttpRequest request, byte[] body, string target, string operation)
     {
         // The only call without a signature.
         if (operation == StsArea.ByToken && request.Headers.Authorization.Count == 0) return (world.Region ?? "", "");
         var signature = callers.Identify(request, body);
-        var isGlobal = RestCall.ServiceOf(request) == RestCall.Route53;
+        var isGlobal = target is RestCall.Route53 or AwsXml.Iam;
         return (isGlobal ? "us-east-1" : world.Region) is { } home && home != signature.Region
             ? throw new AwsException(
                 "UnrecognizedClientException",

@@ -10,6 +10,7 @@ namespace Quorum.LocalCloud.Protocol;
 internal static class AwsXml
 {
     public const string Ec2 = "2016-11-15", Sts = "2011-06-15", AutoScaling = "2011-01-01", Sns = "2010-03-31", Balancing = "2015-12-01";
+    public const string Iam = "2010-05-08";
 
     /// <summary><c>Filter.1.Name=x</c> becomes <c>{"Filter":{"1":{"Name":"x"}}}</c>.</summary>
     public static JsonObject Read(Dictionary<string, StringValues> fields)
@@ -38,6 +39,7 @@ internal static class AwsXml
             Ec2 => $"http://ec2.amazonaws.com/doc/{Ec2}/",
             AutoScaling => $"http://autoscaling.amazonaws.com/doc/{AutoScaling}/",
             Balancing => $"http://elasticloadbalancing.amazonaws.com/doc/{Balancing}/",
+            Iam => $"https://iam.amazonaws.com/doc/{Iam}/",
             Sns => $"http://sns.amazonaws.com/doc/{Sns}/",
             _ => $"https://sts.amazonaws.com/doc/{Sts}/",
         };

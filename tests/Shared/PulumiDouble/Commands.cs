@@ -8,6 +8,7 @@ using Quorum.Infra;
 using Quorum.Provisioning;
 using Quorum.Settings;
 using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
 
 namespace Quorum.PulumiDouble;
 
@@ -35,6 +36,8 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private QuorumSettings Settings =>
         Configs.Local(state.Resources) with { Profile = Stack, Region = Caller.Region, LocalPort = new Uri(Caller.Endpoint).Port };
+
+    private InfraConfig Config => InfraConfig.FromKeys(key => file.Config.GetValueOrDefault($"{InfraProgram.Project}:{key}"));
 
     private EmbeddedBackend Backend => new(Settings, SystemClock.Instance);
 
@@ -97,7 +100,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     {
         await UnlockSecretsAsync(await state.ReadAsync(Stack));
         using var engine = new EmbeddedEngine(Settings, writes, new(Settings, new(new Death(administrator))), SystemClock.Instance);
-        await engine.ConfigureAsync(InfraConfig.FromKeys(key => file.Config.GetValueOrDefault($"{InfraProgram.Project}:{key}")), default);
+        await engine.ConfigureAsync(Config, default);
         try
         {
             await command(engine);
@@ -105,7 +108,11 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         catch (RefusedCallException refused)
         {
             foreach (var create in refused.FailedCreates)
-                Tell(new { resOpFailedEvent = new { metadata = new { op = "create", create.Urn, create.Type, @new = StateOf(create) } } });
+            {
+                var op = (await Backend.ReadAsync()).Graph.ByUrn(create.Urn) is null ? "create" : "create-replacement";
+                Tell(new { resOpFailedEvent = new { metadata = new { op, create.Urn, create.Type, @new = StateOf(create) } } });
+            }
+
             foreach (var urn in refused.FailedDeletes) Tell(new { resOpFailedEvent = new { metadata = new { op = "delete", urn } } });
 
             TellError(refused.Urn, refused.Reason);
@@ -120,13 +127,19 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
         foreach (var gone in plan.Gone)
             Tell(new { resOutputsEvent = new { metadata = new { op = "refresh", gone.Urn, gone.Type, old = StateOf(gone) } } });
 
+        // A change of the provider's settings is a step of its own.
+        const string provider = "pulumi:providers:aws";
+        var saved = (await Backend.ReadAsync()).Graph;
+        if (new ForeignTags(Config, saved).Ignored().Except(StackTags.IgnoredBy(saved)).Any())
+            Tell(new { resourcePreEvent = new { metadata = new { op = "update", urn = $"{provider}::default", type = provider } } });
+
         foreach (var step in plan.Steps)
         {
             var wanted = plan.Creates.Where(create => create.Urn == step.Urn).Select(StateOf).FirstOrDefault();
             var tags = plan.PresentTags.Where(key => !plan.RemovedTags.Contains((step.Urn, key))).ToDictionary(key => key, _ => "");
             wanted ??= new { inputs = new { tags }, outputs = new { } };
 
-            var operation = $"{step.Operation}".ToLowerInvariant();
+            var operation = JsonNamingPolicy.KebabCaseLower.ConvertName($"{step.Operation}");
             string[] parts = operation == "replace" ? ["create-replacement", operation, "delete-replaced"] : [operation];
             foreach (var op in parts)
                 Tell(new { resourcePreEvent = new { metadata = new { op, step.Urn, step.Type, old = present, @new = wanted } } });
@@ -158,17 +171,22 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
 
     private Task ImportAsync(EmbeddedEngine _)
     {
-        var (graph, pending) = PulumiExport.Read(JsonElement.Parse(File.ReadAllText(Option(args, "--file")!)));
+        var imported = PulumiExport.Read(JsonElement.Parse(File.ReadAllText(Option(args, "--file")!)));
+        var (graph, pending) = imported;
         var earlier = new HashSet<string>();
         foreach (var resource in graph.Resources)
         {
             if (!resource.Urn.StartsWith($"urn:pulumi:{Stack}::")) throw new CliException($"{resource.Urn} is from a different stack");
             if (resource.Dependencies.Except(earlier).Any()) throw new CliException($"{resource.Urn} needs a missing or later resource");
-            if (!earlier.Add(resource.Urn)) throw new CliException($"duplicate resource {resource.Urn}");
+            if (!earlier.Add(resource.Urn) && !resource.IsSuperseded) throw new CliException($"duplicate resource {resource.Urn}");
         }
 
         foreach (var each in pending) Console.Error.WriteLine($"warning: removing pending operation on {each.Resource.Urn}");
-        return Backend.SaveAsync(new(graph with { Resources = [.. graph.Resources.Where(each => each.Urn != RootUrn)] }, Pending: []));
+        var resources = graph.Resources.Where(each => each.Urn != RootUrn).Select(each => each with { Outputs = OutputsOf(each) });
+        return Backend.SaveAsync(new(graph with { Resources = [.. resources] }, Pending: []));
+
+        JsonElement? OutputsOf(GraphResource resource) =>
+            !resource.IsSuperseded && imported.Outputs![resource.Urn] is { ValueKind: JsonValueKind.Object } outputs ? outputs : null;
     }
 
     private async Task PrintAsync(Func<StackState, object> part)
@@ -183,7 +201,7 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     private object ExportOf(StackState stack)
     {
         // The engine keeps each resource after those that it needs, and drops references to what is gone.
-        var ordered = ResourceOrder.Of(stack.Graph).ToList();
+        var ordered = ResourceOrder.Of(stack.Graph).Concat(stack.Graph.Resources.Where(each => each.IsSuperseded)).ToList();
         var known = ordered.Select((each, place) => new
         {
             each.Type,
@@ -194,7 +212,9 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
             dependencies = each.Dependencies.Intersect(ordered.Take(place).Select(earlier => earlier.Urn)),
             each.Protect,
             each.Inputs,
-            outputs = each.Inputs,
+            outputs = each.IsAdopted ? each.Outputs : each.Outputs ?? each.Inputs,
+            pendingReplacement = each.IsPendingReplacement,
+            delete = each.IsSuperseded,
             created = each.IsAdopted ? null : "2026-01-01T00:00:00Z",
         });
         object[] resources = [new { urn = RootUrn, type = PulumiExport.RootType, stack.Graph.Outputs }, .. known];

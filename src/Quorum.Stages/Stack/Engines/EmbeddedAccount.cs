@@ -21,11 +21,11 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
         RequestAsync<Report>("resources/learn", resources, cancellation);
 
     /// <summary>Sends one create, update or delete. It cannot be cancelled, because its result would then be unknown.</summary>
-    public Task CallAsync(PendingOperation operation)
+    public Task<CallResult> CallAsync(PendingOperation operation)
     {
         var verb = operation.Kind switch { PendingOperation.Creating => "create", PendingOperation.Deleting => "delete", _ => "update" };
         var path = $"resources/{verb}/{Uri.EscapeDataString(operation.Resource.Name)}";
-        return RequestAsync<JsonElement>(path, [operation.Resource], CancellationToken.None, operation.Resource.Urn);
+        return RequestAsync<CallResult>(path, [operation.Resource], CancellationToken.None, operation.Resource.Urn);
     }
 
     public void Dispose() => http.Dispose();
@@ -70,7 +70,14 @@ internal sealed class EmbeddedAccount(QuorumSettings settings, HttpClient http) 
 
     /// <param name="IsOfARelease">True if the AWS emulator's state is from an older Quorum release, which kept no list of resources. Call
     /// <see cref="LearnAsync"/> to fill the list from the Pulumi stack.</param>
-    public sealed record Listing(bool IsOfARelease, Entry[] Resources);
+    public sealed record Listing(bool IsOfARelease, Entry[] Resources)
+    {
+        /// <summary>The error for each type that a policy forbids reading. Such a read fails even if the resource does not exist.</summary>
+        public Dictionary<string, string> DeniedReads { get; init; } = [];
+    }
+
+    /// <param name="Outputs">The values of a new resource, if they differ from its inputs.</param>
+    public sealed record CallResult(JsonElement? Outputs);
 
     /// <param name="AwsId">The id that AWS assigned, or null if the id is derived from the name.</param>
     /// <param name="ReadError">The reason why a refresh of the resource fails, or null if the resource can be read.</param>

@@ -22,9 +22,9 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     {
         var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
         if (saved is null) return StackState.Missing;
-        if (!File.Exists(_journal)) return new(saved.Graph, []);
+        if (!File.Exists(_journal)) return StateOf(saved.Graph, []);
 
-        var resources = saved.Graph.Resources.ToDictionary(resource => resource.Urn);
+        var resources = saved.Graph.Resources.ToList();
         var pending = new List<PendingOperation>();
         foreach (var (operation, succeeded) in File.ReadLines(_journal).Select(LineOf).OfType<Line>())
         {
@@ -32,11 +32,9 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
             if (succeeded is null) pending.Add(operation);
             else if (pending.LastOrDefault()?.Resource.Urn == urn) pending.RemoveAt(pending.Count - 1);
 
-            if (succeeded is not true) continue;
-            if (operation.Kind == PendingOperation.Deleting) resources.Remove(urn);
-            else resources[urn] = operation.Resource;
+            if (succeeded is true) Replay(operation, resources);
         }
-        return new(saved.Graph with { Resources = [.. resources.Values] }, pending);
+        return StateOf(saved.Graph with { Resources = resources }, pending);
     }
 
     /// <param name="succeeded">Whether the resource operation succeeded, or null if it has not been sent yet.</param>
@@ -78,6 +76,36 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     }
 
     public void Unlock() => File.Delete(_lock);
+
+    private static StackState StateOf(ResourceGraph graph, List<PendingOperation> pending)
+    {
+        return new(graph, pending) { Outputs = graph.Resources.DistinctBy(each => each.Urn).ToDictionary(each => each.Urn, OutputsOf) };
+
+        // An import has no outputs until it has been read.
+        static JsonElement OutputsOf(GraphResource resource) => resource.Outputs ?? (resource.IsAdopted ? default : resource.Inputs);
+    }
+
+    private static void Replay(PendingOperation done, List<GraphResource> resources)
+    {
+        var resource = done.Resource;
+        if (done.Kind == PendingOperation.Deleting && !resource.IsPendingReplacement)
+        {
+            resources.RemoveAll(each => each.Urn == resource.Urn && each.IsSuperseded == resource.IsSuperseded);
+            return;
+        }
+
+        var place = resources.FindIndex(each => each.Urn == resource.Urn && !each.IsSuperseded);
+        if (place < 0)
+        {
+            resources.Add(resource);
+            return;
+        }
+
+        var old = resources[place];
+        resources[place] = resource;
+        var createdFirst = done.Kind == PendingOperation.Creating && !old.IsPendingReplacement && old.Id != resource.Id;
+        if (createdFirst) resources.Add(old with { IsSuperseded = true });
+    }
 
     // Start each journal entry with a line break. If a killed run wrote only half an entry, the next entry still gets its own line.
     private static string TextOf(Line line) => $"\n{JsonSerializer.Serialize(line, JsonFormats.Strict)}";

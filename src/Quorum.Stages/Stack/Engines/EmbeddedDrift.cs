@@ -25,6 +25,29 @@ internal static class EmbeddedDrift
     }
 
     /// <summary>
+    /// Returns a resource as the state has it after a read. Tags of others go only into its outputs, unless this is an import's first read.
+    /// </summary>
+    public static GraphResource Saved(GraphResource known, JsonElement seen)
+    {
+        if (known is { IsAdopted: true, Outputs: null }) return known with { Inputs = seen, Outputs = seen };
+
+        var ofOthers = StackTags.KeysIn(seen).Except(StackTags.KeysIn(known.Inputs)).ToList();
+        return known with { Inputs = WithoutTags(seen, ofOthers), Outputs = ofOthers is [] && !known.IsAdopted ? null : seen };
+    }
+
+    /// <summary>Returns a resource with the values that the provider compares with the program, which are its outputs.</summary>
+    public static GraphResource Compared(GraphResource known) =>
+        known.Outputs is { } outputs ? known with { Inputs = outputs, Outputs = null } : known;
+
+    public static JsonElement WithoutTags(JsonElement values, IReadOnlyList<string> keys)
+    {
+        if (keys.Count == 0) return values;
+
+        var copy = JsonObject.Create(values)!;
+        return StackTags.Remove(copy, keys) ? JsonSerializer.SerializeToElement(copy) : values;
+    }
+
+    /// <summary>
     /// Returns a resource as it will be in the account after an update. For example, a tag that somebody added by hand survives, because
     /// Pulumi's provider removes only values that are in the Pulumi state.
     /// </summary>

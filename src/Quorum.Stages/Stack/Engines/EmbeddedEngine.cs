@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Pulumi.Automation;
 using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.Provisioning;
@@ -12,7 +11,7 @@ namespace Quorum.Stack.Engines;
 
 /// <summary>
 /// Replaces Pulumi's engine on the embedded AWS. It runs the Pulumi program in test mode, and applies the declared resources one at a time.
-/// Like Pulumi, it has deletion protection, pending operations and a lock. Unlike Pulumi, it applies a replacement as an in-place update.
+/// Like Pulumi, it has deletion protection, pending operations and a lock.
 /// </summary>
 /// <param name="writes">False for a read-only run, which also works while the embedded AWS is down.</param>
 internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, EmbeddedAccount account, IClock clock) : IStackEngine
@@ -21,6 +20,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     private readonly EmbeddedRecovery _recovery = new(settings, account);
     private InfraConfig? _config;
     private ILookup<string, EmbeddedAccount.Entry>? _inTheAccount;
+    private Dictionary<string, string> _deniedReads = [];
     private (AppliedGraph Saved, ResourceGraph Graph)? _wanted;
 
     public async Task<StackState> ReadAsync(CancellationToken cancellation)
@@ -47,33 +47,24 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, cancellation);
         var remembered = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(remembered, before.Graph);
-        var plan = StackPlan.Between(before.Graph, wanted.Graph);
-        return plan with
+        return new EmbeddedSteps(before.Graph, wanted.Graph).Plan() with
         {
-            Steps = [.. plan.Steps.Select(step => ReplacesBalancer(step) ? step with { Operation = OperationType.Replace } : step)],
             ChangesState = saved?.Json != wanted.Saved.Json,
             Gone = drift.Removed,
             Drifted = [.. drift.Changed.Select(change => change.Key.Urn)],
         };
-
-        bool ReplacesBalancer(PlannedStep step) =>
-            step.Type == AwsTypes.Balancer && Replacements.IsBalancerReplaced(before.Graph.ByUrn(step.Urn), wanted.Graph.ByUrn(step.Urn));
     }
 
     public Task ApplyAsync(bool refresh, CancellationToken cancellation) => _backend.LockedAsync(async () =>
     {
         var wanted = await WantedAsync();
         var before = await SaveRefreshAsync(await PresentAsync(refresh: false, cancellation), refresh ? null : []);
-        var known = before.Graph.Resources.ToDictionary(resource => resource.Urn);
-        var createsAndUpdates =
-            from resource in ResourceOrder.Of(wanted.Graph)
-            let old = known.GetValueOrDefault(resource.Urn)
-            where old is null || old.Id != resource.Id || !JsonElement.DeepEquals(old.Inputs, resource.Inputs)
-            select new PendingOperation(old is null && resource.Custom ? Creating : Updating, resource);
+        var operations = new EmbeddedSteps(before.Graph, wanted.Graph).Operations(resource => EntryOf(resource)?.AwsId);
+        var withOutputs = await CarryOutAsync(before, operations, cancellation);
 
-        await CarryOutAsync(
-            before, [.. createsAndUpdates, .. Deletions(before, wanted.Graph.Resources.Select(each => each.Urn))], cancellation);
-        await _backend.SaveAsync(wanted.Saved, before.Pending);
+        var resources = wanted.Graph.Resources.Select(resource => withOutputs.GetValueOrDefault(resource.Urn, resource));
+        if (withOutputs.Count == 0) await _backend.SaveAsync(wanted.Saved, before.Pending);
+        else await _backend.SaveAsync(new(wanted.Graph with { Resources = [.. resources] }, before.Pending));
     });
 
     public Task DestroyAsync(IReadOnlyList<string> kept, CancellationToken cancellation) => _backend.LockedAsync(async () =>
@@ -82,7 +73,8 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         foreach (var urn in kept) RequireKnown(before, urn);
 
         before = await SaveRefreshAsync(before, urns: []);
-        await CarryOutAsync(before, Deletions(before, kept), cancellation);
+        var leftovers = EmbeddedSteps.Leftovers(before.Graph).Where(operation => !kept.Contains(operation.Resource.Urn));
+        await CarryOutAsync(before, [.. EmbeddedSteps.Deletions(before.Graph, kept), .. leftovers], cancellation);
         await _backend.SaveAsync(kept.Count == 0 ? StackState.Missing with { Pending = before.Pending } : await _backend.ReadAsync());
     });
 
@@ -107,23 +99,22 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var (graph, _) = await _backend.ReadAsync();
         var leaving = repair.Forgotten.Concat(repair.Adopted.Select(resource => resource.Urn));
         var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true });
-        var resources = graph.Resources.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).Select(Edited);
+        var current = graph.Current.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).ToList();
+        var superseded = graph.Resources.Where(resource => resource.IsSuperseded && !repair.Forgotten.Contains(resource.Urn));
+        var resources = current.Concat(superseded).Select(Edited);
         var outputs = JsonObject.Create(graph.Outputs)!;
         RepairNote.Write(outputs, repair.Note);
 
         var repaired = graph with { Resources = [.. resources], Outputs = JsonSerializer.SerializeToElement(outputs) };
         await _backend.SaveAsync(new(repaired, Pending: []));
 
-        GraphResource Edited(GraphResource resource)
+        GraphResource Edited(GraphResource resource) => resource with
         {
-            var inputs = JsonObject.Create(resource.Inputs)!;
-            return resource with
-            {
-                Inputs = StackTags.Remove(inputs, repair.ForgottenTags) ? JsonSerializer.SerializeToElement(inputs) : resource.Inputs,
-                Protect = resource.Protect || repair.Protected.Contains(resource.Urn),
-                IsAdopted = resource.IsAdopted && !repair.Proved.Contains(resource.Urn),
-            };
-        }
+            Inputs = EmbeddedDrift.WithoutTags(resource.Inputs, repair.ForgottenTags),
+            Outputs = resource.Outputs is { } read ? EmbeddedDrift.WithoutTags(read, repair.ForgottenTags) : null,
+            Protect = resource.Protect || repair.Protected.Contains(resource.Urn),
+            IsAdopted = resource.IsAdopted && !repair.Proved.Contains(resource.Urn),
+        };
     });
 
     public Task UnlockAsync()
@@ -155,8 +146,9 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     private async Task<StackState> PresentAsync(bool refresh, CancellationToken cancellation)
     {
         var state = await ReadAsync(cancellation);
-        var entries = await _recovery.ListAsync(state, writes, cancellation);
-        _inTheAccount = entries?.ToLookup(entry => entry.Resource.Urn);
+        var listing = await _recovery.ListAsync(state, writes, cancellation);
+        _inTheAccount = listing?.Resources.ToLookup(entry => entry.Resource.Urn);
+        _deniedReads = listing?.DeniedReads ?? [];
         if (!refresh) return state;
 
         var (refreshed, failure) = Refresh(state, urns: null);
@@ -188,8 +180,10 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
 
         GraphResource? Read(GraphResource resource)
         {
-            if (resource.Id is null || urns?.Contains(resource.Urn) == false) return resource;
-            if (EntryOf(resource)?.ReadError is not { } error) return Refreshed(resource, ignoredTags);
+            if (resource.Id is null || resource.IsPendingReplacement || urns?.Contains(resource.Urn) == false) return resource;
+
+            var error = _deniedReads.GetValueOrDefault(resource.Type) ?? EntryOf(resource)?.ReadError;
+            if (error is null) return Refreshed(resource, ignoredTags);
 
             failure = new(resource.Urn, error);
             return resource;
@@ -200,16 +194,18 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     private GraphResource? Refreshed(GraphResource resource, List<string> ignoredTags)
     {
         if (EntryOf(resource) is not { } found) return null;
+        if (resource.IsSuperseded) return resource;
 
         var declared = _wanted?.Graph.ByUrn(resource.Urn) ?? resource;
         var seen = EmbeddedDrift.Seen(resource with { IgnoreChanges = declared.IgnoreChanges }, found.Resource, ignoredTags);
-        if (found.IsIntact) return resource with { Id = found.Resource.Id, Inputs = seen };
+        resource = resource with { Id = found.Resource.Id };
+        if (found.IsIntact) return EmbeddedDrift.Saved(resource, seen);
 
         // The embedded AWS reports this resource as damaged. Add a dummy input, so that the next stack update sees a difference and applies
         // the resource again.
         var inputs = JsonObject.Create(seen)!;
         inputs["drift"] = true;
-        return resource with { Id = found.Resource.Id, Inputs = JsonSerializer.SerializeToElement(inputs) };
+        return EmbeddedDrift.Saved(resource, JsonSerializer.SerializeToElement(inputs));
     }
 
     private EmbeddedAccount.Entry? EntryOf(GraphResource resource) => _inTheAccount?[resource.Urn]
@@ -220,40 +216,51 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var known = operation.Kind == Updating ? before.Graph.ByUrn(operation.Resource.Urn) : null;
         if (known is null || EntryOf(known) is not { } found) return operation;
 
-        return operation with { Resource = EmbeddedDrift.Updated(known, found.Resource, operation.Resource) };
-    }
-
-    private static List<PendingOperation> Deletions(StackState state, IEnumerable<string> staying)
-    {
-        var leaving = ResourceOrder.Of(state.Graph).Reverse().ExceptBy(staying, resource => resource.Urn).ToList();
-        if (leaving.Find(resource => resource.Protect) is { } kept)
-            throw new RefusedCallException(kept.Urn, "it cannot be deleted because it is protected");
-
-        return leaving.ConvertAll(resource => new PendingOperation(Deleting, resource));
+        return operation with { Resource = EmbeddedDrift.Updated(EmbeddedDrift.Compared(known), found.Resource, operation.Resource) };
     }
 
     private static GraphResource RequireKnown(StackState state, string urn) =>
         state.Graph.ByUrn(urn) ?? throw new RefusedCallException(urn, "the stack has no such resource");
 
-    private async Task CarryOutAsync(StackState before, List<PendingOperation> operations, CancellationToken cancellation)
+    /// <returns>The created resources whose outputs differ from their inputs, by URN.</returns>
+    private async Task<Dictionary<string, GraphResource>> CarryOutAsync(
+        StackState before, List<PendingOperation> operations, CancellationToken cancellation)
     {
+        var withOutputs = new Dictionary<string, GraphResource>();
         foreach (var operation in operations)
         {
             cancellation.ThrowIfCancellationRequested();
             _backend.Note(operation, succeeded: null);
             try
             {
-                if (operation.Resource.Id is not null) await account.CallAsync(WithWhatOthersAdded(operation, before));
-                _backend.Note(operation, succeeded: true);
+                var done = await SendAsync(operation, before);
+                if (operation.Kind == Creating && done.Outputs is not null) withOutputs[done.Urn] = done;
+                _backend.Note(operation with { Resource = done }, succeeded: true);
             }
             catch (RefusedCallException refused)
             {
                 if (operation.Kind == Creating) refused.FailedCreates = [operation.Resource];
-                if (operation.Kind == Deleting) refused.FailedDeletes = [operation.Resource.Urn];
+                if (operation is { Kind: Deleting, Resource: { IsSuperseded: false, IsPendingReplacement: false } })
+                    refused.FailedDeletes = [operation.Resource.Urn];
                 _backend.Note(operation, succeeded: false);
                 await _backend.SaveAsync(await _backend.ReadAsync());
                 throw;
             }
         }
+
+        return withOutputs;
+    }
+
+    /// <returns>The resource as the state has it after the call.</returns>
+    private async Task<GraphResource> SendAsync(PendingOperation operation, StackState before)
+    {
+        var resource = operation.Resource;
+        if (resource.Id is null) return resource;
+
+        var result = await account.CallAsync(WithWhatOthersAdded(operation, before));
+        if (result.Outputs is not { } outputs) return resource;
+
+        var seen = EmbeddedDrift.Seen(resource, resource with { Inputs = outputs }, [.. _config!.IgnoreTags]);
+        return EmbeddedDrift.Saved(resource, seen);
     }
 }

@@ -37,16 +37,16 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     public void Finish() => File.Delete(_keptNames);
 
     /// <summary>Lists the account's resources. Returns null if the run is read-only and the list is unavailable.</summary>
-    public async Task<EmbeddedAccount.Entry[]?> ListAsync(StackState state, bool writes, CancellationToken cancellation)
+    public async Task<EmbeddedAccount.Listing?> ListAsync(StackState state, bool writes, CancellationToken cancellation)
     {
         try
         {
             var listing = await account.ListAsync(cancellation);
-            if (!listing.IsOfARelease) return listing.Resources;
+            if (!listing.IsOfARelease) return listing;
             if (!writes) return null;
 
             await account.LearnAsync(state.Graph.Resources, cancellation);
-            return (await account.ListAsync(cancellation)).Resources;
+            return await account.ListAsync(cancellation);
         }
         catch (StackException) when (!writes)
         {

@@ -12,6 +12,9 @@ internal static class PulumiExport
 
     private const string Resources = "resources", Pending = "pending_operations";
 
+    /// <summary>The marks that an unfinished replacement leaves on the old resource, if it deletes first or creates first.</summary>
+    private const string PendingReplacement = "pendingReplacement", Superseded = "delete";
+
     /// <summary>
     /// The timestamp that Pulumi sets only when it creates or imports a resource itself, and never in a later refresh or update.
     /// </summary>
@@ -125,6 +128,8 @@ internal static class PulumiExport
             At(resource, "inputs"), Text(resource, "id"), dependencies, Is("protect"))
         {
             IsAdopted = isOwned && IsAdopted(resource),
+            IsPendingReplacement = Is(PendingReplacement),
+            IsSuperseded = Is(Superseded),
         };
 
         bool Is(string name) => At(resource, name).ValueKind == JsonValueKind.True;

@@ -7,13 +7,13 @@ internal static class ResourceOrder
     /// <summary>Sorts each resource after its dependencies. A dependency on a component includes all of the component's children.</summary>
     public static IEnumerable<GraphResource> Of(ResourceGraph graph)
     {
-        var byUrn = graph.Resources.ToDictionary(resource => resource.Urn);
-        var children = graph.Resources.ToLookup(resource => resource.Parent);
+        var byUrn = graph.Current.ToDictionary(resource => resource.Urn);
+        var children = graph.Current.ToLookup(resource => resource.Parent);
         var seen = new HashSet<string>();
         var ordered = new List<GraphResource>();
 
         // Components and the subnets of an existing network come first, because they exist before any resource is created.
-        foreach (var resource in graph.Resources.OrderBy(resource => resource.Custom)) Add(resource);
+        foreach (var resource in graph.Current.OrderBy(resource => resource.Custom)) Add(resource);
         return ordered;
 
         void Add(GraphResource resource)

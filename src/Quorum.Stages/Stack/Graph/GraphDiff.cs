@@ -19,8 +19,8 @@ public sealed record GraphDiff(
     /// <param name="before">Null: nothing was applied before.</param>
     public static GraphDiff Between(ResourceGraph? before, ResourceGraph after)
     {
-        var old = (before?.Resources ?? []).Where(resource => resource.Custom).ToDictionary(resource => resource.Urn);
-        var now = after.Resources.Where(resource => resource.Custom).ToDictionary(resource => resource.Urn);
+        var old = (before?.Current ?? []).Where(resource => resource.Custom).ToDictionary(resource => resource.Urn);
+        var now = after.Current.Where(resource => resource.Custom).ToDictionary(resource => resource.Urn);
         return new(
             [.. now.Values.Where(resource => !old.ContainsKey(resource.Urn))],
             [.. old.Values.Where(resource => !now.ContainsKey(resource.Urn))],

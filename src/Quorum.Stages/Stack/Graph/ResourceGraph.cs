@@ -16,6 +16,9 @@ public sealed record ResourceGraph(
         .Where(template => template.Tag("quorum:slot") is not null)
         .All(template => InstanceTypes.Find(template.Text("instanceType") ?? "") is { Arm: true });
 
+    /// <summary>The resources without those that a replacement has superseded. Each URN occurs once.</summary>
+    internal IEnumerable<GraphResource> Current => Resources.Where(resource => !resource.IsSuperseded);
+
     /// <exception cref="StageException">The text is not a graph.</exception>
     public static ResourceGraph Parse(string json)
     {
@@ -73,6 +76,18 @@ public sealed record GraphResource(
     /// <summary>A repair has imported it into the state, and has not yet confirmed that it is this cluster's.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     internal bool IsAdopted { get; init; }
+
+    /// <summary>A replacement has deleted it from the account, and has not yet saved its successor in the state.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsPendingReplacement { get; init; }
+
+    /// <summary>A replacement has created its successor, which precedes it in the state. The next update deletes this resource.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    internal bool IsSuperseded { get; init; }
+
+    /// <summary>The values that the embedded engine has read from the account. Null if they are the inputs, or were never read.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal JsonElement? Outputs { get; init; }
 
     /// <summary>The id of the launch template of an Auto Scaling group, with or without a mixed policy.</summary>
     internal string? TemplateId =>
