@@ -1,6 +1,7 @@
 using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
+using Quorum.Rollout;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Finding;
 
@@ -13,18 +14,34 @@ namespace Quorum.Stack;
 /// created.</param>
 internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<string, bool> allows)
 {
+    /// <summary>Returns the value of <c>--allow</c> that makes Quorum give up looking for a resource.</summary>
+    public static string Consent(GraphResource resource) => $"forget-{resource.Name}";
+
+    /// <summary>
+    /// Returns the resources that may exist although the stack lacks them. Pulumi never refreshes a resource that awaits its replacement,
+    /// so it would not notice a successor with the same name.
+    /// </summary>
+    public static IEnumerable<GraphResource> CandidatesIn(StackState state)
+    {
+        var replaced = state.Graph.Resources.Where(each => each.IsPendingReplacement && Finders.ByName.ContainsKey(each.Type));
+        return state.PendingCreates.UnionBy(replaced, resource => resource.Urn);
+    }
+
     /// <returns>The resources to import, with their ids. The other pending resources were never created.</returns>
     /// <exception cref="StageException">The outcome of some creates is unclear. The message lists them all.</exception>
     public async Task<List<GraphResource>> DecideAsync(StackState state)
     {
         var adopted = new List<GraphResource>();
+        var existing = state.Graph with { Resources = [.. state.Graph.Resources.Where(each => !each.IsPendingReplacement)] };
         var doubts = new List<(GraphResource Resource, string Why)>();
-        foreach (var resource in state.PendingCreates.Where(each => !allows(Consent(each))))
+        foreach (var resource in CandidatesIn(state).Where(each => !allows(Consent(each))))
         {
             var found = await AwsFailures.Explain(
-                "The resources of an interrupted update could not be looked up in AWS", "to list these resources", () => find(resource));
-            var known = state.Graph.ByUrn(resource.Urn);
-            var strays = found.Ids.Except(state.Graph.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
+                "The resources of an interrupted update could not be looked up in AWS",
+                "to list these resources",
+                () => FindAsync(resource));
+            var known = existing.ByUrn(resource.Urn);
+            var strays = found.Ids.Except(existing.OfType(resource.Type).Select(each => each.Id ?? "")).ToList();
 
             // AWS allows only one resource with this name. If the stack already has it, the interrupted update cannot have left a
             // duplicate.
@@ -36,6 +53,19 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         return doubts.Count == 0 ? adopted : throw Unsure(doubts);
     }
 
+    // A denial may never be lifted, so the user must be able to decide without the lookup.
+    private async Task<Found> FindAsync(GraphResource resource)
+    {
+        try
+        {
+            return await find(resource);
+        }
+        catch (RefusedPortException refusal)
+        {
+            return new([], $"it could not be looked up in AWS ({refusal.Message})");
+        }
+    }
+
     private static string? DoubtAbout(Found found, List<string> strays, GraphResource? known) => strays switch
     {
         [] => found.Ids.Count == 0 ? found.Doubt : null,
@@ -43,8 +73,6 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         [var only] => found.Doubt is null ? null : $"the account has {only}, but {found.Doubt}",
         _ => $"the created resource may be any of {Words.List(strays)}",
     };
-
-    private static string Consent(GraphResource resource) => $"forget-{resource.Name}";
 
     private static StageException Unsure(List<(GraphResource Resource, string Why)> doubts)
     {

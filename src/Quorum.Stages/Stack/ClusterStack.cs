@@ -47,6 +47,8 @@ internal sealed class ClusterStack : IDisposable
 
     private bool IsUnsettled => State.Pending.Count > 0
         || RepairNote.In(State.Graph) is not null
+        || State.WronglySuperseded.Any()
+        || Adoption.CandidatesIn(State).Any()
         || Ownership.UnsettledIn(State, Settings.ClusterName).Any();
 
     /// <exception cref="WrongStackException">The stack belongs to another cluster, or this cluster has another stack.</exception>

@@ -131,8 +131,37 @@ public sealed class ProvisionStage(
                 previewed = await preview.RunAsync(settings.Provision.Refresh, cancellation);
             }
 
-            return await GuardAsync(stack, previewed, settings, cancellation);
+            if (!preview.MayRefresh) previewed = await PlanWithoutForeignTagsAsync(stack, previewed, cancellation);
+
+            previewed = await GuardAsync(stack, previewed, settings, cancellation);
+            return await CheckProviderAsync(stack, previewed, cancellation);
         }
+    }
+
+    /// <summary>
+    /// Prepares an update that begins to ignore some tags, and therefore cannot refresh the state itself. The state must show what the
+    /// account has, except for those tags: Pulumi would delete any of them that a create or a refresh has saved in a resource's outputs.
+    /// </summary>
+    private static async Task<StackPlan> PlanWithoutForeignTagsAsync(ClusterStack stack, StackPlan first, CancellationToken cancellation)
+    {
+        var refresh = new SavedRefresh(stack, cancellation);
+        if (stack.Settings.Provision.Refresh) await refresh.RefreshAllAsync();
+        else await refresh.SettleAsync(adopted: []);
+
+        var plan = await stack.Engine.PreviewAsync(refresh: false, cancellation);
+        return plan with { Drifted = first.Drifted };
+    }
+
+    private async Task<StackPlan> CheckProviderAsync(ClusterStack stack, StackPlan plan, CancellationToken cancellation)
+    {
+        if (Volumes is null) return plan;
+
+        var provider = new GitHubProviderCheck(stack.Settings, stack.Clients.Signed, cancellation);
+        if (await provider.RequireAsync(plan) is not { } warning) return plan;
+
+        // Warn at once, because the update may fail for the same reason.
+        stack.Log.Warn(warning);
+        return plan with { Warnings = [.. plan.Warnings, warning] };
     }
 
     /// <summary>Returns what <see cref="RunAsync"/> would change, without modifying AWS, the Pulumi state or the repository.</summary>
@@ -161,8 +190,11 @@ public sealed class ProvisionStage(
         if (readsAccount) await new LostKey(stack, cancellation).RequireNoneAsync(plan);
 
         var successors = readsAccount ? await SuccessorsAsync(stack, plan, cancellation) : [];
-        plan = await GuardAsync(stack, plan.Adopting(successors), settings, cancellation);
-        plan = former.AddTo(plan);
+        plan = new GuessedImports(stack).AddTo(plan).Adopting([.. successors, .. stack.State.WronglySuperseded]);
+        plan = await GuardAsync(stack, plan, settings, cancellation);
+        if (readsAccount) plan = await CheckProviderAsync(stack, plan, cancellation);
+
+        plan = former.AddToPreview(plan);
         stack.Log.ReportPlan(plan, "would");
         return readsAccount ? plan with { Warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)] } : plan;
     }
@@ -207,11 +239,14 @@ public sealed class ProvisionStage(
         {
             return await preview.RunAsync(refresh, cancellation);
         }
-        catch (StackException refused) when (refresh && refused.Message.Contains("not authorized", StringComparison.Ordinal))
+        catch (StackException refused) when (refresh && IsUnreadable(refused))
         {
             progress.Report(new(profile, "planning from Pulumi's saved state", Detail: "your credentials cannot read all live resources"));
             return await preview.RunAsync(refresh: false, cancellation);
         }
+
+        bool IsUnreadable(StackException failure) =>
+            failure.Message.Contains("not authorized", StringComparison.Ordinal) || new GuessedImports(stack).All.Exists(failure.IsAbout);
     }
 
     private async Task RequireFitAsync(ClusterStack stack, IProgress<StageProgress> progress, CancellationToken cancellation)
@@ -264,12 +299,14 @@ public sealed class ProvisionStage(
         if (await WasRevertedAsync(stack, cancellation)) losses.Add(stack.Log.NoteRevertByOlderRelease(plan));
         foreach (var loss in losses) stack.Log.Warn(loss);
 
+        plan = plan with { Warnings = [.. plan.Warnings, .. losses] };
+        SupersededVolumes.Require(plan, stack.State.Graph, settings);
         if (check is not null) await check(plan.Steps, cancellation);
         UpdateGuards.Require(plan, stack.State.Graph, settings);
-        if (Volumes is null || !stack.State.Exists || !settings.Provision.Refresh) return plan with { Warnings = losses };
+        if (Volumes is null || !stack.State.Exists || !settings.Provision.Refresh) return plan;
 
         var duplicates = new DuplicateVolumes(stack.Clients.Ec2, settings, cancellation);
-        return plan with { Warnings = [.. losses, .. await duplicates.CheckAsync(stack.State.Graph)] };
+        return plan with { Warnings = [.. plan.Warnings, .. await duplicates.CheckAsync(stack.State.Graph)] };
     }
 
     private async Task<bool> WasRevertedAsync(ClusterStack stack, CancellationToken cancellation)

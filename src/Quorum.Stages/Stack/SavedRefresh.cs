@@ -45,7 +45,7 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
     private async Task<List<GraphResource>> RefreshAndSortOutAsync(IReadOnlyList<string>? urns, RepairNote note)
     {
         var declared = Graph;
-        if (urns is not []) await stack.RefreshAsync(urns, cancellation);
+        await RefreshAsync(urns, note);
 
         var foreign = Ownership.UnprovedIn(stack.State, declared, stack.Settings.ClusterName);
         var proved = Graph.Resources.Where(resource => resource.IsAdopted && note.Stale.Contains(resource.Urn)).Except(foreign).ToList();
@@ -65,5 +65,19 @@ internal sealed class SavedRefresh(ClusterStack stack, CancellationToken cancell
                 "is not imported into the stack",
                 $"AWS already has a resource with the required name, {resource.Id}, but it may belong to somebody else");
         return foreign;
+    }
+
+    private async Task RefreshAsync(IReadOnlyList<string>? urns, RepairNote note)
+    {
+        try
+        {
+            if (urns is not []) await stack.RefreshAsync(urns, cancellation);
+        }
+        catch (StackException failure)
+        {
+            if (!await new GuessedImports(stack).TryForgetAsync(failure, note, cancellation)) throw;
+
+            await RefreshAsync(urns?.Where(urn => Graph.ByUrn(urn) is not null).ToList(), note);
+        }
     }
 }

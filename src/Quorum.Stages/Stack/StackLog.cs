@@ -58,7 +58,7 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
     /// <param name="tense">Either "will" or "would".</param>
     public void ReportPlan(StackPlan plan, string tense)
     {
-        var byVerb = StackPlan.OnceEach(plan.Steps).GroupBy(step => VerbOf(step, plan)).Where(steps => steps.Key is not null);
+        var byVerb = StackPlan.OnceEach(plan.Steps).GroupBy(step => VerbOf(step, plan));
         foreach (var steps in byVerb.OrderBy(steps => steps.Key is Create or Update).ThenBy(steps => steps.Key, StringComparer.Ordinal))
         {
             var kinds = steps.GroupBy(step => KindOf(step.Type), step => step.Name).OrderBy(kind => kind.Key, StringComparer.Ordinal);
@@ -74,10 +74,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         }
     }
 
-    /// <returns>Null for providers and components, which do not exist in AWS.</returns>
-    private string? VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
+    private string VerbOf(PlannedStep step, StackPlan plan) => step.Operation switch
     {
-        _ when step.Type.Split(':')[0] is "pulumi" or "quorum" => null,
         OperationType.Import => "adopt",
         OperationType.Create when Gone.ContainsKey(step.Urn) => "recreate",
         OperationType.Create or OperationType.Update when _restores => "restore",

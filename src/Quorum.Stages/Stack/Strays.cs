@@ -2,8 +2,10 @@ using Quorum.Clients.Aws;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 using Quorum.Rollout;
+using Quorum.Stack.Company;
 using Quorum.Stack.Engines;
 using Quorum.Stack.Finding;
+using Quorum.Stack.Graph;
 
 namespace Quorum.Stack;
 
@@ -61,12 +63,13 @@ internal sealed class Strays(ClusterStack stack, CancellationToken cancellation)
     {
         var tag = $"{TaggedInstances.ClusterTag}={Cluster}";
         var names = Words.List(foreign.Select(resource => resource.Name));
+        Remedy tagOrDelete = $"if the resource belongs to this cluster and supports tags, add that tag; if nobody needs it, delete it; "
+            + $"then run {Advice.Again}\n"
+            + $"if it belongs to somebody else, see {Advice.Docs("stack")}";
         return new(
             $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
                 + $"The existing resource is not adopted into the stack, because it does not have the tag {tag}.",
-            $"if the resource belongs to this cluster and supports tags, add that tag; if nobody needs it, delete it; "
-                + $"then run {Advice.Again}\n"
-                + $"if it belongs to somebody else, see {Advice.Docs("stack")}",
+            foreign.Exists(resource => resource.Type == AwsTypes.GitHubProvider) ? GitHubProviderCheck.UseTheExisting : tagOrDelete,
             failure);
     }
 }

@@ -163,6 +163,45 @@ public sealed class RecordedAnswerTests : PulumiTest
         }
     }
 
+    [Theory]
+    [InlineData("theirs", "would update")]
+    [InlineData("ours", "would repair")]
+    public async Task Update_OfAGroupThatOthersChanged_IsNoRepairIfItKeepsTheChange(string wanted, string said)
+    {
+        var refresh = new { resOutputsEvent = Step("refresh", "ours", "theirs") };
+        var update = new { resourcePreEvent = Step("update", "theirs", wanted) };
+        var events = FakePulumi.Log(JsonSerializer.Serialize(refresh), JsonSerializer.Serialize(update));
+        pulumi.Answer("preview", events + FakePulumi.Events("{}"));
+
+        await PreviewAsync();
+
+        Assert.Contains(progress, told => told.Item == said);
+
+        static object Step(string op, string before, string after)
+        {
+            var urn = FakePulumi.Urn(AwsTypes.Group, "es-a1-group");
+            return new { metadata = new { op, urn, type = AwsTypes.Group, old = With(before), @new = With(after) } };
+        }
+
+        static object With(string arn)
+        {
+            var values = new { targetGroupArns = new[] { arn } };
+            return new { custom = true, inputs = values, outputs = values };
+        }
+    }
+
+    [Fact]
+    public async Task Update_OfTheProvidersSettings_IsAppliedButNotCounted()
+    {
+        const string provider = "update pulumi:providers:aws default";
+        pulumi.Plan("{}", provider);
+        await RunAsync();
+        Assert.Equal(["preview", "up"], EngineRuns);
+
+        pulumi.Plan("{}", provider, $"update {AwsTypes.LogGroup} logs");
+        Assert.Equal("stack prod: 1 updated", (await RunAsync()).Outcome.Summary);
+    }
+
     [Fact]
     public async Task Preview_OfAReplacement_CountsItOnce()
     {

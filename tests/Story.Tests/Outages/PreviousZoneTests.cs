@@ -61,6 +61,17 @@ public sealed class PreviousZoneTests : CompanyScenario
     }
 
     [Fact]
+    public async Task Plan_WhoseRoleMayNotReadTheBalancer_SaysThatTheSubnetIsNotChecked()
+    {
+        await ExchangeAsync();
+
+        var planned = await InTheWorkflowAsync("Plan --allow es-c1-data", roleName: "nightly");
+
+        Assert.DoesNotContain("keeps the subnet", planned);
+        Assert.Matches("not checked: .*private-c-id", planned);
+    }
+
+    [Fact]
     public async Task Balancer_BehindAServiceThatTheStackLacks_KeepsTheSubnetWhenAwsRefuses()
     {
         await ExchangeAsync();

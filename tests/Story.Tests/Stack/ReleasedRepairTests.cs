@@ -4,7 +4,7 @@ using Quorum.Stories.Stack.Company;
 
 namespace Quorum.Stories.Stack;
 
-/// <summary>Tests the Pulumi states that release 1.3.0 left behind when it refreshed the entire stack after a failed update.</summary>
+/// <summary>Tests the Pulumi states that earlier releases left behind after a failed update.</summary>
 [FromNothing]
 public sealed class ReleasedRepairTests : CompanyScenario
 {
@@ -41,6 +41,44 @@ public sealed class ReleasedRepairTests : CompanyScenario
         Assert.Single(Account.Graph.OfType(ResourceTypes.Key));
         Assert.Contains("nothing to change", (await Lab.MustAsync("ProvisionInfra")).Output);
     }
+
+    [Fact]
+    public async Task Volume_ThatWasAdoptedAndStayedMarkedForDeletion_Stays()
+    {
+        await Lab.MustAsync("ProvisionInfra");
+        EditResources(resources =>
+        {
+            var twin = Named(resources, "es-a1-data").DeepClone();
+            twin["isSuperseded"] = true;
+            resources.Add(twin);
+        });
+
+        Assert.DoesNotContain("would delete", (await Lab.MustAsync("ProvisionInfra --dry-run")).Output);
+        Assert.DoesNotContain("will delete", (await Lab.MustAsync("ProvisionInfra --allow es-a1-data")).Output);
+        Assert.Contains("nothing to change", (await Lab.MustAsync("ProvisionInfra")).Output);
+    }
+
+    [Theory]
+    [InlineData("ProvisionInfra")]
+    [InlineData(StackChange.Destroy)]
+    public async Task Role_ThatExistsButStayedPendingReplacement_IsAdopted(string command)
+    {
+        await Lab.MustAsync("ProvisionInfra");
+        EditResources(resources => Named(resources, "role-task")["isPendingReplacement"] = true);
+
+        Assert.Contains("role-task: adopted", (await Lab.MustAsync(command)).Output);
+    }
+
+    [Fact]
+    public async Task Key_ThatAFailedUpdateSavedOnlyInTheOutputs_DoesNotBlockTheRevert()
+    {
+        await Lab.MustAsync("ProvisionInfra");
+        EditState(state => state["outputs"]!["kmsKeyArn"] = Rules.Key);
+
+        await Lab.MustAsync("ProvisionInfra");
+    }
+
+    private static JsonNode Named(JsonArray resources, string name) => resources.Single(resource => $"{resource!["name"]}" == name)!;
 
     private void SaveARefresh(string? without = null)
     {

@@ -49,10 +49,13 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         var trial = new StackCase(lab, change, start);
 
         await lab.RestoreAsync(start);
+        var typesBefore = trial.Account.Graph.Resources.Select(resource => resource.Type).ToList();
         var runner = new Runner();
-        await runner.RunAsync(() => trial.MustAsync(change.Command));
-        trial._applied = trial.Account.Graph.Resources.ToDictionary(resource => resource.Name);
-        if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
+        await runner.RunAsync(() => change.AlwaysFails ? trial.RunAsync(change.Command) : trial.MustAsync(change.Command));
+        trial._applied = trial.Account.Graph.Resources.DistinctBy(resource => resource.Name).ToDictionary(resource => resource.Name);
+        trial.NewTypes.AddRange(trial._applied.Values.Select(resource => resource.Type).Except(typesBefore));
+        if (change.AlwaysFails) await trial.FollowAsync(change.Instead!(lab));
+        else if (change.Instead is not null) await trial.MustAsync(change.Instead(lab));
 
         trial._end = await trial.FactsAsync();
         trial.Made.AddRange(trial.Account.Graph.Resources.Where(resource => resource.Custom).Select(resource => resource.Name));
@@ -213,7 +216,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
     }
 
     private Task<LabRun> RunAsync(string command) =>
-        lab.RunAsync(PrintedAdvice.Words(command), new() { Role = change.HasNodes ? DeployRole() : null });
+        lab.RunAsync(PrintedAdvice.Words(command), new() { Role = change.HasNodes && !change.NeedsAdministrator ? DeployRole() : null });
 
     private SessionAWSCredentials DeployRole()
     {

@@ -1,3 +1,4 @@
+using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Foundation;
 
 namespace Quorum.Stories.Stack;
@@ -9,6 +10,8 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     public const string DestroyAll = $"{Destroy} --delete-data es-a1-data+es-b1-data+es-c1-data+snapshot-bucket+key+github-provider";
     public const string WithGitHub = "gitHubRepository=octo-org@1234/octo-repo@5678";
     public const string Small = """{"data":{}}""", Grown = """{"data":{},"more":{"Roles":"data","Count":1}}""";
+
+    public const string ReplaceVolumes = "ProvisionInfra --infra-options kmsKey=own --allow es-a1-data+es-b1-data+es-c1-data";
 
     /// <summary>Options with which the stack contains every resource type that Quorum uses.</summary>
     private const string Everything = $"{WithGitHub};kmsKey=own;loadBalancer=true;natGateways=one;alarmEmails=ops@example.org"
@@ -27,6 +30,23 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
         new("destroy", Nothing, ProvisionAsync, Destroy),
         new("destroy-data", Nothing, ProvisionAsync, DestroyAll),
     ];
+
+    /// <summary>Changes with property tests of their own.</summary>
+    public static readonly StackChange[] Special =
+    [
+        new("options-reverted", Shape.Settled, AddOptionsAsync, "Deploy") { Instead = RemoveOptions, NeedsAdministrator = true },
+        new("named-replacements", Nothing, ChangeFixedInputsAsync, "ProvisionInfra --allow key-alias"),
+        new("volume-replacements", Shape.Empty, ProvisionAsync, ReplaceVolumes)
+        {
+            Instead = _ => "ProvisionInfra --allow key+key-alias",
+            AlwaysFails = true,
+        },
+    ];
+
+    public bool NeedsAdministrator { get; init; }
+
+    /// <summary>True if the change fails even without a fault, as the replacement of an attached volume does.</summary>
+    public bool AlwaysFails { get; init; }
 
     /// <summary>Returns the command that a user runs to abandon the change instead of finishing it.</summary>
     public Func<Lab, string>? Instead { get; init; }
@@ -50,6 +70,33 @@ internal sealed record StackChange(string Name, Shape Shape, Func<Lab, Task> Set
     {
         lab.Set("NodeGroups", Small);
         return "Deploy --allow es-more-a1-data";
+    }
+
+    private static Task AddOptionsAsync(Lab lab)
+    {
+        lab.Set("InfraOptions", Everything.Replace(";kmsKey=own", "").Replace(";natGateways=one", ""));
+        return Task.CompletedTask;
+    }
+
+    private static string RemoveOptions(Lab lab)
+    {
+        lab.Set("InfraOptions", "loadBalancer=false");
+        return "Deploy --allow github-provider+role-deploy+balancer";
+    }
+
+    /// <summary>Gives two resources with fixed names values that only a replacement can change.</summary>
+    private static async Task ChangeFixedInputsAsync(Lab lab)
+    {
+        await lab.MustAsync("ProvisionInfra");
+        lab.World.Do(() => Change("role-task", "path", "/former/"));
+        lab.World.Do(() => Change("key-alias", "name", "alias/former"));
+
+        void Change(string name, string input, string value)
+        {
+            var resource = lab.World.Get<ResourceStore>().Graph.Resources.Single(each => each.Name == name);
+            resource.Inputs[input] = value;
+            lab.World.Get<Provider>().Put(resource);
+        }
     }
 
     private static async Task ShrinkAsync(Lab lab)

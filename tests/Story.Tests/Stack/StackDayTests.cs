@@ -14,7 +14,7 @@ namespace Quorum.Stories.Stack;
 
 /// <summary>Failure scenarios for a stack. They run with both the embedded engine and the Pulumi engine.</summary>
 [FromNothing]
-public abstract class StackDays : LabScenario
+public abstract partial class StackDays : LabScenario
 {
     private protected const string Provision = "ProvisionInfra";
 

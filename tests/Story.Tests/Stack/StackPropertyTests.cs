@@ -44,6 +44,28 @@ public sealed class StackPropertyTests
     [Fact]
     public Task SomeResources_DeletedByHand_AreReportedAndRecreated() => DeleteAsync("first-run", PointsInASample);
 
+    [Theory]
+    [InlineData("first-run-given-up")]
+    [InlineData("options-reverted")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "10")]
+    public Task Change_WithEachTypeDeniedForGood_CanBeTakenBack(string change) => DenyAsync(change, int.MaxValue);
+
+    [Fact]
+    public Task Options_WithATypeDeniedForGood_CanBeTakenBack() => DenyAsync("options-reverted", most: 1);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public Task Replacement_OfNamedResourcesBrokenAtEachCall_IsFinished() => RunAsync("named-replacements", int.MaxValue);
+
+    [Fact]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    [Trait("Weight", "10")]
+    public Task Replacement_OfVolumesBrokenAtEachCall_CanBeTakenBack() => ReplaceVolumesAsync(int.MaxValue);
+
+    [Fact]
+    public Task Replacement_OfVolumesBrokenAtOneCall_CanBeTakenBack() => ReplaceVolumesAsync(most: 1);
+
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Property_WithPlantedBugs_Fails()
@@ -99,12 +121,18 @@ public sealed class StackPropertyTests
     private static Task RunPairsAsync(string name, int ofEachKind) =>
         SampleAsync(name, int.MaxValue, trial => trial.Pairs(new(SampleSeed.Value), ofEachKind), (trial, pair) => trial.CheckAsync(pair));
 
+    private static Task DenyAsync(string name, int most) =>
+        SampleAsync(name, most, trial => trial.NewTypes, (trial, type) => trial.DenyAsync(type));
+
+    private static Task ReplaceVolumesAsync(int most) =>
+        SampleAsync("volume-replacements", most, trial => trial.VolumePoints, (trial, point) => trial.RevertReplacementAsync(point));
+
     private static Task DeleteAsync(string name, int most) =>
         SampleAsync(name, most, trial => trial.Made, (trial, resource) => trial.DeleteByHandAsync(resource));
 
     private static async Task SampleAsync<T>(string name, int most, Func<StackCase, List<T>> all, Func<StackCase, T, Task> play)
     {
-        var change = StackChange.All.Single(each => each.Name == name);
+        var change = StackChange.All.Concat(StackChange.Special).Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(change.Shape);
         var trial = await StackCase.BeginAsync(lab, change);
         var chance = new SeededRandom(SampleSeed.Value).Fork(name);

@@ -15,7 +15,7 @@ public sealed class TargetGroupTests : CompanyScenario
         new TeamsBalancer(Lab).Make();
         Attach("es-a1", TeamsBalancer.GroupArn);
 
-        await ProvisionAsync(loadBalancer: "true");
+        Assert.DoesNotContain("will repair", (await ProvisionAsync(loadBalancer: "true")).Output);
         var ours = Assert.Single(AttachedTo("es-b1"));
         Assert.Equal([ours, TeamsBalancer.GroupArn], AttachedTo("es-a1"));
 

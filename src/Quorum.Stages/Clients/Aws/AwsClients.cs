@@ -24,8 +24,8 @@ namespace Quorum.Aws;
 /// </summary>
 public sealed partial class AwsClients : IDisposable
 {
-    /// <summary>Route 53 has one global endpoint.</summary>
-    private const string Route53 = "route53", Route53Region = "us-east-1";
+    /// <summary>Requests to a service with one global endpoint are signed for this region.</summary>
+    private const string GlobalRegion = "us-east-1";
 
     private readonly List<IDisposable> _created = [];
     private readonly Lock _lock = new();
@@ -121,7 +121,7 @@ public sealed partial class AwsClients : IDisposable
         var key = Role ?? (isLocal ? LocalCredentials : _user);
         var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
         if (check is not null) wire = LockFence.Checking(check, wire);
-        var signing = new SigningHandler(key, service == Route53 ? Route53Region : _settings.Region, service) { InnerHandler = wire };
+        var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = wire };
         var paced = new PacedHandler(_pace, service) { InnerHandler = signing };
         return new(new SharedQueries(Facts, writes) { InnerHandler = paced })
         {
@@ -130,10 +130,12 @@ public sealed partial class AwsClients : IDisposable
         };
     }
 
+    private static bool IsGlobal(string service) => service is "route53" or "iam";
+
     private string EndpointOnAws(string service)
     {
         var region = RegionEndpoint.GetBySystemName(_settings.Region);
-        var host = service == Route53 ? service : $"{service}.{region.SystemName}";
+        var host = IsGlobal(service) ? service : $"{service}.{region.SystemName}";
         return Environment.GetEnvironmentVariable("AWS_ENDPOINT_URL") ?? $"https://{host}.{region.PartitionDnsSuffix}";
     }
 

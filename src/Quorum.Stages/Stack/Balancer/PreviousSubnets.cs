@@ -25,6 +25,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     private readonly FormerZone? _zone = new ZoneExchange(settings.Infra, StackZone.In(stack.State.Graph)).Former;
     private string[] _leaving = [];
     private string? _obstacle;
+    private bool _hasReadFailed;
 
     /// <summary>
     /// Quorum's settings for the first stack update when the cluster leaves an availability zone. They keep that zone's subnet, because
@@ -57,7 +58,7 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
     {
         var previous = new PreviousSubnets(stack, settings, cancellation);
         previous._leaving = previous.GivenUp();
-        if (previous._leaving.Length > 0) previous._obstacle = await AwsFailures.OrElse(Failed, previous.CompareWithAwsAsync);
+        if (previous._leaving.Length > 0) previous._obstacle = await AwsFailures.OrElse(previous.Unread, previous.CompareWithAwsAsync);
         return previous;
     }
 
@@ -95,6 +96,22 @@ internal sealed class PreviousSubnets(ClusterStack stack, QuorumSettings setting
             Changes = [.. plan.Changes, new("update", _balancer.Type, _balancer.Name, "subnets")],
             Same = plan.Same - 1,
         };
+    }
+
+    /// <summary>Works like <see cref="AddTo"/>, but draws no conclusion from a failed read, which a deployment may be allowed.</summary>
+    public StackPlan AddToPreview(StackPlan plan)
+    {
+        if (!_hasReadFailed) return AddTo(plan);
+
+        var warning = $"not checked: whether the load balancer can leave the subnet {Words.List(_leaving)} of the previous zone, "
+            + $"because {_obstacle}. A deployment checks this, and removes the subnet if it can";
+        return plan with { Warnings = [.. plan.Warnings, warning] };
+    }
+
+    private string? Unread(Exception failure)
+    {
+        _hasReadFailed = true;
+        return Failed(failure);
     }
 
     private string Warn()

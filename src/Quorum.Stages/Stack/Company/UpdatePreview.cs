@@ -18,7 +18,7 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     private InfraConfig? _config;
 
     /// <summary>
-    /// False if this update adds keys to ignoreTags, and must therefore skip the refresh. A refresh still uses the previous ignoreTags
+    /// False if this update adds keys to ignoreTags, and must therefore not refresh itself. A refresh still uses the previous ignoreTags
     /// list. It would read the newly ignored tags into the state, and the update would then remove them from AWS.
     /// </summary>
     public bool MayRefresh => stack.Resources.Count == 0 || !_config!.IgnoreTags.Except(_tags.IgnoredBefore).Any();
@@ -27,17 +27,25 @@ internal sealed class UpdatePreview(IStackEngine engine, ResourceGraph stack, In
     public async Task<StackPlan> RunAsync(bool refresh, CancellationToken cancellation)
     {
         if (_config is null) await engine.ConfigureAsync(_config = Remembered(), cancellation);
-        var plan = await engine.PreviewAsync(refresh && MayRefresh, cancellation);
+        var plan = await engine.PreviewAsync(refresh, cancellation);
 
         var foreign = plan.PresentTags.Where(_tags.IsForeign).Except(_config.IgnoreTags).ToList();
         var moving = Moving(plan.Steps).Except(_config.Moving).ToList();
-        if (foreign.Count == 0 && moving.Count == 0) return plan;
+        if (foreign.Count == 0 && moving.Count == 0 && MayRefresh) return plan;
 
         if (foreign.Count > 0) progress.Report(new("tags added by others", "kept", Detail: Words.List(foreign)));
         _config = _config with { IgnoreTags = _tags.Ignored([.. _config.IgnoreTags, .. foreign]), Moving = [.. _config.Moving, .. moving] };
         await engine.ConfigureAsync(_config, cancellation);
-        return await engine.PreviewAsync(refresh && MayRefresh, cancellation);
+        if (MayRefresh) return await engine.PreviewAsync(refresh, cancellation);
+
+        // Both previews can have updates that only remove the newly ignored tags. The run avoids those by correcting the state first.
+        var fromState = await engine.PreviewAsync(refresh: false, cancellation);
+        fromState = fromState.Without(LosingForeignTags(fromState).Except(fromState.Redeclared));
+        return fromState.WithFindingsOf(plan.Without(LosingForeignTags(plan)));
     }
+
+    private IEnumerable<string> LosingForeignTags(StackPlan plan) =>
+        plan.RemovedTags.Where(tag => _tags.IsForeign(tag.Key)).Select(tag => tag.Urn);
 
     private InfraConfig Remembered() => declared with { IgnoreTags = _tags.Ignored(), Moving = [.. Moving([])] };
 

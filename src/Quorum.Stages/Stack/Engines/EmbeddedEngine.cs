@@ -47,11 +47,14 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         var saved = await AppliedGraph.ReadAsync(settings, cancellation);
         var remembered = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(remembered, before.Graph);
+        var redeclared = GraphDiff.Between(remembered, wanted.Graph).Changed.ToDictionary(change => change.Key.Urn, change => change.Value);
+        var undone = drift.Changed.Where(change => !change.Value.Intersect(redeclared.GetValueOrDefault(change.Key.Urn, [])).Any());
         return new EmbeddedSteps(before.Graph, wanted.Graph).Plan() with
         {
             ChangesState = saved?.Json != wanted.Saved.Json,
             Gone = drift.Removed,
-            Drifted = [.. drift.Changed.Select(change => change.Key.Urn)],
+            Drifted = [.. undone.Select(change => change.Key.Urn)],
+            Redeclared = [.. redeclared.Keys],
         };
     }
 
@@ -98,10 +101,10 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         var (graph, _) = await _backend.ReadAsync();
         var leaving = repair.Forgotten.Concat(repair.Adopted.Select(resource => resource.Urn));
-        var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true });
+        var adopted = repair.Adopted.Select(resource => resource with { IsAdopted = true, IsPendingReplacement = false, Outputs = null });
         var current = graph.Current.ExceptBy(leaving, resource => resource.Urn).Concat(adopted).ToList();
         var superseded = graph.Resources.Where(resource => resource.IsSuperseded && !repair.Forgotten.Contains(resource.Urn));
-        var resources = current.Concat(superseded).Select(Edited);
+        var resources = current.UnionBy(superseded, resource => (resource.Urn, resource.Id)).Select(Edited);
         var outputs = JsonObject.Create(graph.Outputs)!;
         RepairNote.Write(outputs, repair.Note);
 

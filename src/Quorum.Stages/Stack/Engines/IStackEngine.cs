@@ -41,7 +41,7 @@ internal interface IStackEngine : IDisposable
 
 /// <summary>
 /// An edit of the stack's state that changes no AWS resource. Applying it discards all pending operations, as every <c>pulumi stack
-/// import</c> does.
+/// import</c> does. It also drops the mark for deletion from a superseded resource that is in use again.
 /// </summary>
 internal sealed record StackRepair
 {
@@ -93,8 +93,11 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     /// <summary>The resources that are in the state but no longer exist in the account. Only a preview with a refresh finds them.</summary>
     public IReadOnlyList<GraphResource> Gone { get; init; } = [];
 
-    /// <summary>The URNs of the resources whose live values differ from the saved state.</summary>
+    /// <summary>The URNs of the resources that were changed outside Pulumi, unless the program has taken that change over.</summary>
     public IReadOnlyList<string> Drifted { get; init; } = [];
+
+    /// <summary>The URNs of the resources whose inputs in the program differ from those in the saved state.</summary>
+    public IReadOnlyList<string> Redeclared { get; init; } = [];
 
     /// <summary>Warnings about the account that do not block the update.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
@@ -113,12 +116,40 @@ internal sealed record StackPlan(IReadOnlyList<PlannedStep> Steps, int Same, boo
     /// <summary>Returns a copy of the plan in which these resources are imported into the stack instead of created.</summary>
     public StackPlan Adopting(IReadOnlyList<GraphResource> resources)
     {
-        var names = resources.Select(resource => resource.Name).ToHashSet();
+        var rest = Without(resources.Select(resource => resource.Urn));
+        return rest with
+        {
+            Steps = [.. rest.Steps, .. resources.Select(each => new PlannedStep(each.Urn, each.Type, OperationType.Import))],
+            Changes = [.. rest.Changes, .. resources.Select(each => new InfraChange("adopt", each.Type, each.Name))],
+        };
+    }
+
+    /// <summary>Returns a copy of the plan without any step for these resources.</summary>
+    public StackPlan Without(IEnumerable<string> urns)
+    {
+        var omitted = urns.ToHashSet();
+        var names = Steps.Where(step => omitted.Contains(step.Urn)).Select(step => (step.Type, step.Name)).ToHashSet();
         return this with
         {
-            Steps = [.. Steps.Select(step => names.Contains(step.Name) ? step with { Operation = OperationType.Import } : step)],
-            Changes = [.. Changes.Select(change => names.Contains(change.Name) ? change with { Change = "adopt" } : change)],
-            Creates = [.. Creates.Where(create => !names.Contains(create.Name))],
+            Steps = [.. Steps.Where(step => !omitted.Contains(step.Urn))],
+            Blocked = [.. Blocked.Where(step => !omitted.Contains(step.Urn))],
+            Changes = [.. Changes.Where(change => !names.Contains((change.Type, change.Name)))],
+            Creates = [.. Creates.Where(create => !omitted.Contains(create.Urn))],
+        };
+    }
+
+    /// <summary>Adds what a preview with a refresh has found to this plan, which was made from the saved state.</summary>
+    public StackPlan WithFindingsOf(StackPlan refreshed)
+    {
+        var rest = Without(refreshed.Steps.Select(step => step.Urn));
+        return this with
+        {
+            Steps = [.. rest.Steps, .. refreshed.Steps],
+            Blocked = [.. rest.Blocked.Union(refreshed.Blocked)],
+            Changes = [.. rest.Changes, .. refreshed.Changes],
+            Creates = [.. rest.Creates, .. refreshed.Creates],
+            Gone = refreshed.Gone,
+            Drifted = [.. refreshed.Drifted.Intersect(refreshed.Steps.Select(step => step.Urn))],
         };
     }
 

@@ -12,10 +12,11 @@ internal sealed class PulumiEvents
 {
     private readonly ConcurrentQueue<PlannedStep> _steps = [];
     private readonly ConcurrentQueue<DiagnosticEvent> _errors = [];
-    private readonly ConcurrentQueue<string> _tags = [], _drifted = [], _failedDeletes = [];
+    private readonly ConcurrentQueue<string> _tags = [], _redeclared = [], _failedDeletes = [];
+    private readonly ConcurrentDictionary<string, Drift> _drifted = [];
     private readonly ConcurrentQueue<(string, string)> _removedTags = [];
     private readonly ConcurrentQueue<GraphResource> _creates = [], _failedCreates = [], _gone = [];
-    private volatile bool _changesOutputs, _changesProtection;
+    private volatile bool _changesOutputs, _changesEntries;
     private volatile int _same;
 
     /// <summary>The last error of each resource. Earlier errors are omitted because a provider may report the same error twice.</summary>
@@ -28,13 +29,14 @@ internal sealed class PulumiEvents
 
     public IReadOnlyList<string> FailedDeletes => [.. _failedDeletes];
 
-    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesProtection || !_gone.IsEmpty, [.. Blocked])
+    public StackPlan Plan => new([.. _steps], _same, _changesOutputs || _changesEntries || !_gone.IsEmpty, [.. Blocked])
     {
         PresentTags = [.. _tags.Distinct()],
         RemovedTags = [.. _removedTags],
         Creates = [.. _creates],
         Gone = [.. _gone],
-        Drifted = [.. _drifted],
+        Drifted = [.. _drifted.Keys],
+        Redeclared = [.. _redeclared],
     };
 
     private IEnumerable<PlannedStep> Blocked =>
@@ -47,10 +49,9 @@ internal sealed class PulumiEvents
 
     public void Add(EngineEvent engineEvent)
     {
-        if (engineEvent.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) _steps.Enqueue(new(step.Urn, step.Type, step.Op));
-        if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Update } update) AddTags(update);
-
-        if (CreatedBy(engineEvent.ResourcePreEvent?.Metadata) is { } wanted) _creates.Enqueue(wanted);
+        if (engineEvent.ResourcePreEvent?.Metadata is { } step && Changes(step.Op)) AddStep(step);
+        if (engineEvent.ResourcePreEvent?.Metadata is { Op: OperationType.Create } create && CreatedBy(create) is { } wanted)
+            _creates.Enqueue(wanted);
         if (CreatedBy(engineEvent.ResourceOperationFailedEvent?.Metadata) is { } failed) _failedCreates.Enqueue(failed);
         if (engineEvent.ResourceOperationFailedEvent?.Metadata is { Op: OperationType.Delete } delete) _failedDeletes.Enqueue(delete.Urn);
         if (engineEvent.ResourceOutputsEvent?.Metadata is { Op: OperationType.Refresh } refresh) AddRefresh(refresh);
@@ -60,10 +61,32 @@ internal sealed class PulumiEvents
             _errors.Enqueue(error);
 
         if (engineEvent.ResourceOutputsEvent?.Metadata is not { Op: OperationType.Same, Old: { } old, New: { } now } done) return;
-        if (old.Protect is true != now.Protect is true) _changesProtection = true;
+        if (old.Protect is true != now.Protect is true) _changesEntries = true;
 
         // Pulumi sends two outputs events for the root resource, and only the last contains the new outputs.
         if (done.Type == PulumiExport.RootType) _changesOutputs = !JsonElement.DeepEquals(OutputsOf(old), OutputsOf(now));
+    }
+
+    private void AddStep(StepEventMetadata step)
+    {
+        // Providers and components do not exist in AWS, so their steps change only the state.
+        if (step.Type.Split(':')[0] is "pulumi" or "quorum") _changesEntries = true;
+        else _steps.Enqueue(new(step.Urn, step.Type, step.Op));
+
+        if (step.Op != OperationType.Update) return;
+
+        AddTags(step);
+        if (step is { Old: { } old, New: { } wanted }) CompareInputs(step.Urn, InputsOf(old), InputsOf(wanted));
+    }
+
+    private void CompareInputs(string urn, JsonElement old, JsonElement wanted)
+    {
+        var drift = _drifted.GetValueOrDefault(urn);
+        var saved = drift?.SavedInputs ?? old;
+        if (!JsonElement.DeepEquals(saved, wanted)) _redeclared.Enqueue(urn);
+
+        // The program takes some manual changes over, such as a team's target group. That update repairs nothing.
+        if (drift?.Properties.Exists(name => Differs(name, saved, wanted)) == true) _drifted.TryRemove(urn, out _);
     }
 
     private void AddTags(StepEventMetadata update)
@@ -81,20 +104,21 @@ internal sealed class PulumiEvents
         if (refresh.Old is not { Custom: true } old) return;
 
         if (refresh.New is null) _gone.Enqueue(ResourceOf(refresh, old) with { Id = old.Id });
-        else if (HasDrifted(old, refresh.New)) _drifted.Enqueue(refresh.Urn);
+        else if (DriftedProperties(old, refresh.New) is [_, ..] names) _drifted[refresh.Urn] = new(names, InputsOf(old));
     }
 
     /// <summary>
-    /// Returns true if a resource was changed outside Pulumi, by comparing its outputs before and after a refresh. Only properties that the
+    /// Returns what was changed outside Pulumi, by comparing a resource's outputs before and after a refresh. Only properties that the
     /// resource itself configures are compared. For example, a role has not drifted just because another resource attached a policy to it.
     /// </summary>
-    private static bool HasDrifted(StepEventStateMetadata old, StepEventStateMetadata now)
+    private static List<string> DriftedProperties(StepEventStateMetadata old, StepEventStateMetadata now)
     {
-        var names = old.Inputs.Keys.Union(now.Inputs.Keys).ToList();
-        return !ValuesOf(OutputsOf(old)).SetEquals(ValuesOf(OutputsOf(now)));
-
-        HashSet<string> ValuesOf(JsonElement outputs) => [.. names.SelectMany(name => LeavesOf(name, PulumiExport.At(outputs, name)))];
+        var (before, after) = (OutputsOf(old), OutputsOf(now));
+        return [.. old.Inputs.Keys.Union(now.Inputs.Keys).Where(name => Differs(name, before, after))];
     }
+
+    private static bool Differs(string property, JsonElement before, JsonElement after) =>
+        !LeavesOf(property, PulumiExport.At(before, property)).ToHashSet().SetEquals(LeavesOf(property, PulumiExport.At(after, property)));
 
     /// <summary>Flattens JSON into strings such as <c>tags.Name=es-a1</c>. Empty values and array indexes are omitted.</summary>
     private static IEnumerable<string> LeavesOf(string path, JsonElement value) => value.ValueKind switch
@@ -105,11 +129,15 @@ internal sealed class PulumiEvents
     };
 
     private static GraphResource? CreatedBy(StepEventMetadata? step) =>
-        step is { Op: OperationType.Create, New: { Custom: true } state } ? ResourceOf(step, state) : null;
+        step is { Op: OperationType.Create or OperationType.CreateReplacement, New: { Custom: true } state }
+            ? ResourceOf(step, state)
+            : null;
 
     private static GraphResource ResourceOf(StepEventMetadata step, StepEventStateMetadata state) => new(
         step.Type, step.Urn.Split("::")[^1], step.Urn, state.Parent, Custom: true,
-        JsonSerializer.SerializeToElement(state.Inputs), Id: null, Dependencies: [], state.Protect is true);
+        InputsOf(state), Id: null, Dependencies: [], state.Protect is true);
+
+    private static JsonElement InputsOf(StepEventStateMetadata state) => JsonSerializer.SerializeToElement(state.Inputs);
 
     private static JsonElement OutputsOf(StepEventStateMetadata state) => JsonSerializer.SerializeToElement(state.Outputs);
 
@@ -124,4 +152,6 @@ internal sealed class PulumiEvents
         var reason = string.Join(' ', withoutTrace).TrimEnd(':');
         return string.IsNullOrEmpty(error.Urn) ? reason : StackException.Cause(error.Urn, reason);
     }
+
+    private sealed record Drift(List<string> Properties, JsonElement SavedInputs);
 }

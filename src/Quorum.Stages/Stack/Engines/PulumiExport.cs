@@ -50,6 +50,9 @@ internal static class PulumiExport
         deployment.Remove(Pending);
         foreach (var resource in repair.Adopted) Adopt(resource);
 
+        var inUse = resources.Where(entry => !IsSuperseded(entry)).Select(IdentityOf).ToHashSet();
+        resources.RemoveAll(entry => IsSuperseded(entry) && inUse.Contains(IdentityOf(entry)));
+
         resources.RemoveAll(resource => repair.Forgotten.Contains(UrnOf(resource)));
         foreach (var list in resources.SelectMany(DependenciesOf)) list.RemoveAll(urn => repair.Forgotten.Contains($"{urn}"));
 
@@ -59,12 +62,21 @@ internal static class PulumiExport
         // If the state already has an entry with this URN, keep its position, because Pulumi requires each entry to precede its dependents.
         void Adopt(GraphResource resource)
         {
-            var entry = resources.FirstOrDefault(each => UrnOf(each) == resource.Urn)?.AsObject();
-            if (entry is null) resources.Add(entry = EntryOf(resource));
+            var entry = resources.FirstOrDefault(each => IsEntryFor(resource, each))?.AsObject();
+            if (entry is null) Add(entry = EntryOf(resource));
 
             entry["id"] = resource.Id;
             entry.Remove("outputs");
             entry.Remove(Created);
+            entry.Remove(PendingReplacement);
+            entry.Remove(Superseded);
+        }
+
+        // Pulumi accepts a second entry for a URN only if the later one is the superseded one.
+        void Add(JsonObject entry)
+        {
+            var place = resources.TakeWhile(each => UrnOf(each) != UrnOf(entry)).Count();
+            resources.Insert(place, entry);
         }
 
         JsonObject EntryOf(GraphResource resource)
@@ -112,6 +124,14 @@ internal static class PulumiExport
         var byProperty = (resource!["propertyDependencies"]?.AsObject() ?? []).Select(property => property.Value);
         return byProperty.Append(resource["dependencies"]).OfType<JsonArray>();
     }
+
+    // A superseded entry with another id stands for another resource, which the next update still has to delete.
+    private static bool IsEntryFor(GraphResource resource, JsonNode? entry) =>
+        IsSuperseded(entry) ? IdentityOf(entry) == (resource.Urn, resource.Id) : UrnOf(entry) == resource.Urn;
+
+    private static bool IsSuperseded(JsonNode? entry) => (bool?)entry![Superseded] == true;
+
+    private static (string Urn, string Id) IdentityOf(JsonNode? entry) => (UrnOf(entry), $"{entry!["id"]}");
 
     private static string UrnOf(JsonNode? resource) => $"{resource!["urn"]}";
 

@@ -1,10 +1,11 @@
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Provisioning;
 
 namespace Quorum.Stack.Engines;
 
 /// <summary>A stack command failed. Some of its changes may already have been applied.</summary>
-internal class StackException(string message, Remedy remedy, Exception? inner = null) : StageException(message, remedy, inner)
+internal partial class StackException(string message, Remedy remedy, Exception? inner = null) : StageException(message, remedy, inner)
 {
     /// <summary>The resources whose creation failed. AWS may have created them anyway.</summary>
     public IReadOnlyList<GraphResource> FailedCreates { get; set; } = [];
@@ -19,6 +20,10 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
         "or, on your own machine, set PULUMI_CONFIG_PASSPHRASE (it may be empty)",
     ]);
 
+    /// <summary>Matches the action in AWS's usual message for a denied call.</summary>
+    [GeneratedRegex(@"(?<=not authorized to perform: )[\w-]+:\w+")]
+    private static partial Regex DeniedAction { get; }
+
     /// <param name="what">The failure, as a sentence without a full stop.</param>
     /// <param name="more">A line that points to the complete output.</param>
     public static StackException Of(string what, IReadOnlyList<string> causes, string more, Exception? inner = null) => new(
@@ -28,6 +33,9 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
 
     public static string Cause(string urn, string reason) => $"{urn.Split("::")[^1]}: {reason}";
 
+    /// <summary>Returns true if one of the causes is an error of this resource.</summary>
+    public bool IsAbout(GraphResource resource) => Message.Contains($" {Cause(resource.Urn, "")}", StringComparison.Ordinal);
+
     protected static Remedy RemedyFor(IReadOnlyList<string> causes)
     {
         if (Mentions("does not support creating load balancers"))
@@ -35,6 +43,9 @@ internal class StackException(string message, Remedy remedy, Exception? inner = 
         if (Mentions("failed to download plugin"))
             return $"let Pulumi download its provider through HTTPS_PROXY, or install it from a file: {Advice.Docs("image")}";
         if (Mentions("passphrase must be set")) return WithoutPassphrase;
+
+        var denied = causes.SelectMany(cause => DeniedAction.Matches(cause)).Select(action => action.Value).Distinct().ToList();
+        if (denied.Count > 0) return $"ask the account's administrator to allow {Words.List(denied)}, then resume with {Advice.Again}";
 
         return $"fix the cause, then resume with {Advice.Again}";
 

@@ -30,6 +30,17 @@ internal sealed record StackState(ResourceGraph Graph, IReadOnlyList<PendingOper
             .Where(resource => resource.Custom)
             .DistinctBy(resource => resource.Urn);
 
+    /// <summary>The imported resources that no refresh has read yet. Each of them may or may not exist in AWS.</summary>
+    public IEnumerable<GraphResource> UnreadImports =>
+        Graph.Current.Where(resource => resource.IsAdopted && Outputs?[resource.Urn].ValueKind != JsonValueKind.Object);
+
+    /// <summary>
+    /// The entries that are marked for deletion, although their resource is in use again. Release 1.4.0 left these behind when it adopted
+    /// the old resource of a failed replacement.
+    /// </summary>
+    public IEnumerable<GraphResource> WronglySuperseded =>
+        Graph.Resources.Where(old => old.IsSuperseded && Graph.Current.Any(each => each.Urn == old.Urn && each.Id == old.Id));
+
     /// <summary>Returns a resource with the values that the last refresh has found, or null when the stack lacks it.</summary>
     public GraphResource? AsFound(string urn) =>
         Graph.ByUrn(urn) is { } known ? known with { Inputs = Outputs?[urn] ?? known.Inputs } : null;

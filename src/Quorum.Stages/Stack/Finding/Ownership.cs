@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Quorum.Clients.Aws;
 using Quorum.Provisioning;
 using Quorum.Stack.Engines;
@@ -27,11 +26,8 @@ internal sealed class Ownership(ResourceGraph stack, string cluster)
     /// Returns the imported resources that still need a refresh: those never read from AWS, and those not yet confirmed to belong to this
     /// cluster.
     /// </summary>
-    public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster)
-    {
-        var unread = state.Graph.Resources.Where(each => each.IsAdopted && state.Outputs?[each.Urn].ValueKind != JsonValueKind.Object);
-        return unread.UnionBy(UnprovedIn(state, state.Graph, cluster), resource => resource.Urn);
-    }
+    public static IEnumerable<GraphResource> UnsettledIn(StackState state, string cluster) =>
+        state.UnreadImports.UnionBy(UnprovedIn(state, state.Graph, cluster), resource => resource.Urn);
 
     /// <param name="declared">The resource as declared by the Pulumi program.</param>
     /// <param name="found">The resource as it exists in the account.</param>

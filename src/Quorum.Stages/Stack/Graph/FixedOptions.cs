@@ -32,6 +32,9 @@ internal static class FixedOptions
         if (config.KmsKey != "aws" || stack.Named("key") is not null || !stack.OfType(AwsTypes.Volume).Any()) return;
         if (stack.Outputs.ValueKind != JsonValueKind.Object || StackSlots.SavedOutputs(stack)?.KmsKeyArn is not { Length: > 0 } key) return;
 
+        // A failed update can save the key in the outputs, although no volume was ever moved to it.
+        if (!stack.OfType(AwsTypes.Volume).Any(volume => volume.Text("kmsKeyId") == key)) return;
+
         throw new StageException(
             $"{Stopped} The volumes and secrets remain encrypted with the key {key}, "
                 + "but without the kmsKey option the slots would lose permission to use that key.",

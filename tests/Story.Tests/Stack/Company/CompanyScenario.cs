@@ -49,10 +49,21 @@ public abstract class CompanyScenario : LabScenario
         Lab.World.Get<Provider>().Put(resource);
     });
 
-    /// <summary>Runs a command as the deploy role, requires it to succeed, and returns its output.</summary>
-    internal async Task<string> InTheWorkflowAsync(string command)
+    internal void EditResources(Action<JsonArray> edit) => EditState(state => edit(state["resources"]!.AsArray()));
+
+    /// <summary>Edits the stack's state file.</summary>
+    internal void EditState(Action<JsonNode> edit)
     {
-        var role = Lab.Settings.Infra.RoleName("deploy");
+        var file = Path.Combine(Lab.Copy.LocalFolder, "applied-graph.json");
+        var state = JsonNode.Parse(File.ReadAllText(file))!;
+        edit(state);
+        File.WriteAllText(file, state.ToJsonString());
+    }
+
+    /// <summary>Runs a command with a workflow's role, requires it to succeed, and returns its output.</summary>
+    internal async Task<string> InTheWorkflowAsync(string command, string roleName = "deploy")
+    {
+        var role = Lab.Settings.Infra.RoleName(roleName);
         var arn = $"arn:aws:sts::{Lab.Settings.AccountId}:assumed-role/{role}/GitHubActions";
         var session = new Session("ASIADEPLOY", role, arn, "AROADEPLOY:GitHubActions", Lab.Clock.Now.AddHours(6), "its key", "its-token");
         Lab.World.Do(() => Lab.World.Get<Sessions>().Add(session));

@@ -52,6 +52,31 @@ public sealed class OthersTests : CompanyScenario
         Assert.Contains("nothing to change", await InTheWorkflowAsync("ProvisionInfra --dry-run"));
     }
 
+    [Theory]
+    [InlineData("[]")]
+    [InlineData("""["Backup*"]""")]
+    public async Task LossAndDrift_InTheRunThatFirstIgnoresATag_AreReportedAndRepaired(string ignoreTags)
+    {
+        AsSomebodyElse(InTheAccount("es-b1-data"), AddTheRobotsTag);
+        AsSomebodyElse(InTheAccount("sg-slots"), inputs => inputs["tags"]!["Name"] = "by hand");
+        new VolumeByHand(Lab, "es-a1").Delete();
+        Set("ignoreTags", ignoreTags);
+
+        Assert.Contains("the data of es-a1 is lost", await InTheWorkflowAsync("Plan"));
+        foreach (var command in (string[])["ProvisionInfra --dry-run", "ProvisionInfra"])
+        {
+            var said = await InTheWorkflowAsync(command);
+
+            Assert.Contains("the data of es-a1 is lost", said);
+            Assert.Contains("recreate: Volume es-a1-data", said);
+            Assert.Contains("repair: SecurityGroup sg-slots", said);
+            Assert.DoesNotContain("1 Volume", said);
+        }
+
+        Assert.Contains(RobotsKey, InTheAccount("es-b1-data").Tags().Keys);
+        Assert.Equal(3, Account.Graph.OfType(ResourceTypes.Volume).Count());
+    }
+
     [Fact]
     public async Task Destroy_OfAClusterThatOthersUse_NamesTheirThingsBeforeItAsks()
     {

@@ -1,0 +1,59 @@
+using System.Xml.Linq;
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Looks for GitHub's OIDC provider before an update creates it, because an account can have only one.</summary>
+/// <param name="signed">Creates an HTTP client that signs requests for the given AWS service.</param>
+internal sealed class GitHubProviderCheck(QuorumSettings settings, Func<string, HttpClient> signed, CancellationToken cancellation)
+{
+    private const string Call = "GetOpenIDConnectProvider";
+
+    public static Remedy UseTheExisting =>
+        $"to use GitHub's existing provider, set \"createGitHubProvider\": false in {InfraOptions.Parameter}, then run {Advice.Again}";
+
+    /// <returns>A warning if the provider could not be looked up.</returns>
+    /// <exception cref="StageException">The account has the provider, and it is not this cluster's.</exception>
+    public async Task<string?> RequireAsync(StackPlan plan)
+    {
+        if (!plan.Creates.Any(create => create is { Type: AwsTypes.GitHubProvider, Name: "github-provider" })) return null;
+
+        return await AwsFailures.OrElse<string?>(
+            NotChecked, async () => await AwsFailures.Classify($"iam:{Call}", IsOfOthersAsync, cancellation) ? throw Taken() : null);
+    }
+
+    private static string NotChecked(Exception failure) =>
+        $"not checked: whether the account already has GitHub's OIDC provider ({failure.Message}). "
+        + $"If the account forbids OIDC providers, remove the option gitHubRepository; see {Advice.Docs("getting-to-aws")}";
+
+    private static StageException Taken() => new(
+        "The stack update was refused. It would create GitHub's OIDC provider, but the account already has it. "
+            + "The existing resource is not adopted into the stack, because other repositories may use it.",
+        UseTheExisting);
+
+    private async Task<bool> IsOfOthersAsync()
+    {
+        var arn = GitHubTrust.ProviderArn(settings.Infra);
+        using var http = signed("iam");
+        using var form = new FormUrlEncodedContent(
+            [new("Action", Call), new("Version", "2010-05-08"), new("OpenIDConnectProviderArn", arn)]);
+        try
+        {
+            var provider = await QueryCall.PostAsync(http, form, "IAM", $"{Call}Result", cancellation);
+            return QueryCall.Find(provider, "Tags")?.Elements().Any(IsOurTag) != true;
+        }
+        catch (AmazonServiceException none) when (none.ErrorCode == "NoSuchEntity")
+        {
+            return false;
+        }
+    }
+
+    private bool IsOurTag(XElement tag) =>
+        QueryCall.Text(tag, "Key") == TaggedInstances.ClusterTag && QueryCall.Text(tag, "Value") == settings.ClusterName;
+}
