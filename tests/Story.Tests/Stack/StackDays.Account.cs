@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Apply;
 using static Quorum.Stories.Stack.StackChange;
 
@@ -27,15 +26,17 @@ public abstract partial class StackDays
         Assert.Empty(await NamesAsync());
     }
 
-    [Fact]
-    public async Task Tag_AddedWhileAVolumeIsCreated_Stays()
+    [Theory]
+    [InlineData("yes")]
+    [InlineData("no")]
+    public async Task Tag_AddedWhileAVolumeIsCreated_Stays(string refresh)
     {
         using var engine = await BeginAsync();
         using var http = Client();
         await http.PutAsync("tagged-at-creation/es-a1-data", null);
         await Lab.MustAsync(Provision);
 
-        var run = await Lab.MustAsync(Provision);
+        var run = await Lab.MustAsync($"{Provision} --infra-options refresh={refresh}");
 
         Assert.NotNull((await ResourceAsync("es-a1-data"))["Inputs"]!["tags"]![Provider.ToolsTag]);
         Assert.Contains("tags added by others: kept", run.Output);
@@ -79,7 +80,7 @@ public abstract partial class StackDays
         await FailsAsync(ReplaceVolumes, "VolumeInUse");
         var asked = await Lab.RunAsync(revert);
 
-        var successors = (await ResourcesAsync()).Where(each => Regex.IsMatch($"{each["Name"]}", "-data$")).TakeLast(3).ToList();
+        var successors = (await ResourcesAsync()).Where(each => $"{each["Name"]}".EndsWith("-data")).TakeLast(3).ToList();
         foreach (var volume in successors) await SendAsync("delete", volume);
         var planned = await Lab.RunAsync($"{revert} --dry-run");
         var run = await Lab.MustAsync(revert);

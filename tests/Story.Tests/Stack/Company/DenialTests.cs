@@ -99,6 +99,25 @@ public sealed class DenialTests : CompanyScenario
         Assert.DoesNotContain("createGitHubProvider", run.Output);
     }
 
+    [Fact]
+    public async Task Provider_ThatOthersCreateAfterTheLookup_GetsTheSameAdvice()
+    {
+        await Lab.MustAsync(WithGitHub);
+        var theirs = InTheAccount("github-provider");
+        theirs.Inputs.Remove("tags");
+        Lab.World.Do(() => Account.Remove(theirs.Urn));
+
+        var run = await Lab.RunAsync(PrintedAdvice.Words(WithGitHub), new() { Printed = CreateDuringTheUpdate });
+
+        Assert.Matches("(?s)AlreadyExists.*createGitHubProvider", run.Output);
+        Assert.DoesNotMatch("delete it|add that tag", run.Output);
+
+        void CreateDuringTheUpdate(string text)
+        {
+            if (text.Contains("updating")) Lab.World.Do(() => Account.Put(theirs));
+        }
+    }
+
     private async Task<string> FailsAsync(string command, string said)
     {
         var run = await Lab.RunAsync(command);

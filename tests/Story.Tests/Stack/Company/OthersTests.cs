@@ -78,6 +78,21 @@ public sealed class OthersTests : CompanyScenario
     }
 
     [Fact]
+    [FromNothing]
+    public async Task Tag_AddedWhileARoleIsCreated_StaysAndNeedsNoAdministrator()
+    {
+        Lab.Set("InfraOptions", StackChange.WithGitHub);
+        await Lab.MustAsync("LocalUp");
+        Lab.World.Get<Provider>().TaggedAtCreation.Add("role-task");
+        await Lab.MustAsync("ProvisionInfra");
+
+        await InTheWorkflowAsync("ProvisionInfra --dry-run");
+        await InTheWorkflowAsync("ProvisionInfra");
+
+        Assert.Contains(Provider.ToolsTag, InTheAccount("role-task").Tags().Keys);
+    }
+
+    [Fact]
     public async Task Destroy_OfAClusterThatOthersUse_NamesTheirThingsBeforeItAsks()
     {
         Assert.DoesNotContain("did not create", (await Lab.MustAsync("Destroy --dry-run")).Output);
