@@ -86,7 +86,9 @@ public sealed class DestroyTests : LabScenario
 
         await DestroyAsync([.. Volumes, "snapshot-bucket"]);
 
-        Assert.Null(await context.Store.ReadBootstrappedAsync(Lab.Cancellation));
+        // The first context would wait for SSM to show its own write.
+        using var nextRun = new StageContext(Lab.Settings, Lab.Clock);
+        Assert.Null(await nextRun.Store.ReadBootstrappedAsync(Lab.Cancellation));
     }
 
     private async Task<StageOutcome> DestroyAsync(params string[] named)

@@ -106,6 +106,7 @@ public sealed class DenialTests : CompanyScenario
         var theirs = InTheAccount("github-provider");
         theirs.Inputs.Remove("tags");
         Lab.World.Do(() => Account.Remove(theirs.Urn));
+        EditResources(resources => resources.RemoveAll(resource => $"{resource!["name"]}" == theirs.Name));
 
         var run = await Lab.RunAsync(PrintedAdvice.Words(WithGitHub), new() { Printed = CreateDuringTheUpdate });
 
