@@ -1,3 +1,4 @@
+using Quorum.Settings;
 using Quorum.Stories.Restore.Lifecycles;
 using Quorum.Stories.Snapshots;
 
@@ -6,7 +7,9 @@ namespace Quorum.Stories.Real;
 /// <summary>The tests on nodes whose ILM runs. They use only public APIs, so they need nothing that the official image lacks.</summary>
 internal static class LifecycleEndToEnd
 {
-    public const string Image = $"quorum.test/elasticsearch-lifecycle:{Lab.UsualVersion}";
+    public static readonly string Image = Environment.GetEnvironmentVariable("QUORUM_TRIAL_IMAGES") == "official"
+        ? QuorumSettings.OfficialImages + Lab.UsualVersion
+        : $"quorum.test/elasticsearch-lifecycle:{Lab.UsualVersion}";
 
     private const string Tiers = """
         {"data":{"Roles":"master data_hot data_content ingest"},"warm":{"Roles":"data_warm","PerZone":1}}

@@ -21,7 +21,7 @@ internal static class TestImages
         [
             QuorumSettings.SecureTestImages + version,
             QuorumSettings.TestImages + version,
-            $"docker.elastic.co/elasticsearch/elasticsearch:{version}",
+            QuorumSettings.OfficialImages + version,
         ];
         using var engine = await LocalEngine.FindAsync(cancellation) ?? throw new PromiseBrokenException("no Docker engine responds");
         return await engine.FirstOfAsync(names, cancellation)

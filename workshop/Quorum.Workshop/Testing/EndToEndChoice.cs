@@ -50,13 +50,14 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
     }
 
     /// <summary>
-    /// Sets the environment variables that tell the scenario tests which seeds to run, and whether to use simulated nodes or containers.
+    /// Sets the environment variables that tell the scenario tests which seeds to run, and which nodes and images to use.
     /// </summary>
     public void SetVariables(Dictionary<string, string> variables)
     {
         var readable = _names.Where(name => !name.StartsWith(SeedPrefix, StringComparison.Ordinal) || SeedsOf(name).Any());
         variables[Variable] = string.Join('+', readable);
         variables["QUORUM_TRIAL_RUNTIME"] = isSimulated ? "simulated" : "containers";
+        variables["QUORUM_TRIAL_IMAGES"] = HasTestImages ? "test" : "official";
     }
 
     /// <exception cref="InputException">A name does not match any end-to-end test.</exception>
