@@ -134,7 +134,7 @@ internal sealed partial class Lab
         Invocation.Current.Variable = name => watch?.Variables.GetValueOrDefault(name);
         using var screen = new Screen(watch?.Printed);
         var succeeded = await RunAsync(Read(words, watch?.Variables), screen, watch ?? new());
-        var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString());
+        var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString().Replace("\r\n", "\n"));
         lock (_printed)
         {
             if (run != _last) _printed.Append($"$ ./build.sh {run.Command}\n{run.Output}\n");

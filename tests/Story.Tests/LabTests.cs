@@ -44,6 +44,26 @@ public sealed class LabTests
             type.CustomAttributes.Any(attribute => attribute.AttributeType.Name == nameof(NeedsProcessAttribute));
     }
 
+    /// <summary>On Windows, such a call completes outside the thread pool, and the virtual clock runs ahead in the meantime.</summary>
+    [Theory]
+    [InlineData("Story.Tests")]
+    [InlineData("Quorum.Lab")]
+    [InlineData("Quorum.Stages")]
+    [InlineData("Quorum.LocalCloud")]
+    public void Code_ThatCanRunInMemory_UsesFilesSynchronously(string assembly)
+    {
+        using var module = ModuleDefinition.ReadModule(Path.Combine(AppContext.BaseDirectory, $"{assembly}.dll"));
+        var calls = from type in module.GetTypes()
+                    where !type.FullName.Contains(".Real.") && !type.FullName.Contains(".Containers.")
+                    from method in type.Methods.Where(method => method.HasBody)
+                    from called in method.Body.Instructions.Select(instruction => instruction.Operand).OfType<MethodReference>()
+                    where called.DeclaringType.FullName == "System.IO.File"
+                    select $"{type.FullName}: {called.Name}";
+
+        Assert.NotEmpty(calls);
+        Assert.DoesNotContain(calls, call => call.EndsWith("Async", StringComparison.Ordinal));
+    }
+
     [Fact]
     public async Task Client_WhileTheSecurityIndexIsUnavailable_LogsInWithTheRescueLogin()
     {

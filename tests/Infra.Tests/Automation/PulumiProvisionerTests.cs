@@ -297,7 +297,9 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     // Pulumi writes the whole host name. The process id is above the largest there can be.
-    private static string DeadRun => $"{Environment.UserName}@{Dns.GetHostName()} (pid 99999999)";
+    private static string DeadRun => $"{Domain}{Environment.UserName}@{Dns.GetHostName()} (pid 99999999)";
+
+    private static string Domain => OperatingSystem.IsWindows() ? $@"{Environment.UserDomainName}\" : "";
 
     private static Action<StubCall> Locked(params string[] owners) => call =>
     {

@@ -92,7 +92,7 @@ public sealed class RollLockTests : IAsyncLifetime
         await PutAsync("1");
         await _ssm.DeleteParameterAsync(new() { Name = Name });
         await PutAsync("2");
-        Assert.Contains($"{Name} was created again too soon", await File.ReadAllTextAsync(Path.Combine(_cloud.Folder, "log.txt")));
+        Assert.Contains($"{Name} was created again too soon", _cloud.Read("log.txt"));
     }
 
     [Fact]

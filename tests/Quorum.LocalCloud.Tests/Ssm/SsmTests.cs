@@ -29,7 +29,7 @@ public sealed class SsmTests : IAsyncLifetime
         const string secret = "correct horse battery staple";
         await _ssm.PutParameterAsync(new() { Name = "/quorum/c/password", Value = secret, Type = ParameterType.SecureString });
         foreach (var file in Directory.GetFiles(_cloud.Folder, "*", SearchOption.AllDirectories).Where(f => Path.GetFileName(f) != "lock"))
-            Assert.DoesNotContain(secret, await File.ReadAllTextAsync(file));
+            Assert.DoesNotContain(secret, _cloud.Read(file));
         if (!System.OperatingSystem.IsWindows())
             Assert.Equal(
                 UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(_cloud.Folder, "state", "ssm.key")));

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Amazon.ECR;
@@ -61,7 +60,7 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
     public async Task DeployRole_ForAsLongAsTheWorkflowAsks_IsGiven()
     {
         var workflow = await File.ReadAllTextAsync(
-            Path.GetFullPath(Path.Combine(Here(), "../../../.github/workflows/deploy-environment.yml")));
+            Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "../../../../../.github/workflows/deploy-environment.yml")));
         var seconds = int.Parse(Asked().Match(workflow).Groups[1].Value, CultureInfo.InvariantCulture);
         Assert.StartsWith("arn:", await account.AskAsync(account.Tokens.Sign(GitHubTokens.Claims("production")), Deploy, seconds));
     }
@@ -73,8 +72,6 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
     public async Task Registry_WithARolesLogin_TakesPushesOnlyOfWhoMayPush(
         string role, string environment, System.Net.HttpStatusCode answer) =>
         Assert.Equal(answer, await account.PushAsync(account.Tokens.Sign(GitHubTokens.Claims(environment)), role));
-
-    private static string Here([CallerFilePath] string file = "") => Path.GetDirectoryName(file)!;
 
     [GeneratedRegex("seconds: \"([0-9]+)\"")]
     private static partial Regex Asked();

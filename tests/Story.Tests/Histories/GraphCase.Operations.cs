@@ -108,7 +108,7 @@ internal sealed partial class GraphCase
     /// <summary>Reads the image, the stack's options and the definitions from the cluster, and not from Quorum's history.</summary>
     private async Task<List<string>> FingerprintAsync()
     {
-        var options = (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Config;
+        var options = AppliedGraph.Read(lab.Settings)!.Graph.Config;
         var receipts = (await lab.GetAsync("/_cluster/settings?flat_settings=true"))["persistent"]!.AsObject();
         return [.. await DigestsAsync(), .. options.Select(option => $"{option}"), .. receipts.Select(receipt => $"{receipt}")];
     }

@@ -22,7 +22,7 @@ internal sealed partial class Holdings
         var holdings = new Holdings();
         foreach (var service in (await lab.TasksBySlotAsync()).Keys) holdings._amounts[service] = 1;
 
-        var stack = (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph;
+        var stack = AppliedGraph.Read(lab.Settings)!.Graph;
         var snapshots = StackSlots.Of(stack)!.SnapshotPlan;
         holdings._amounts["snapshots a day"] = TimeSpan.FromDays(1) / snapshots.Own.Every;
         if (snapshots.Bucket is not null) holdings._amounts["backups a day"] = TimeSpan.FromDays(1) / snapshots.Backup.Every;

@@ -242,11 +242,11 @@ public sealed class OnCallTests : LabScenario
     {
         // Simulate an earlier release: its stack lacks an alarm and the release output, and it records the commit in an older format.
         var alarm = Lab.World.Get<ResourceStore>().Graph.Resources.First(resource => resource.Name.StartsWith("alarm-es-a1"));
-        var saved = (await AppliedGraph.ReadAsync(Lab.Settings, default))!;
+        var saved = AppliedGraph.Read(Lab.Settings)!;
         var graph = JsonNode.Parse(saved.Json)!;
         graph["outputs"]!.AsObject().Remove(QuorumRelease.Output);
         graph["resources"]!.AsArray().RemoveAll(resource => $"{resource!["name"]}" == alarm.Name);
-        await AppliedGraph.SaveAsync(Lab.Settings, new(graph.ToJsonString(), null), default);
+        AppliedGraph.Save(Lab.Settings, new(graph.ToJsonString(), null));
         var parameters = Lab.World.Get<ParameterStore>();
         var commit = parameters.Find(Lab.Settings.ParameterPath + RecordName.DeployedCommit)!;
         Lab.World.Do(() => Lab.World.Get<Provider>().Remove(alarm));

@@ -122,7 +122,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
         // Run LocalUp separately, because the lab skips it in a run that assumes a role.
         if (await RunAsync("LocalUp") is { Succeeded: false } refused) return new(refused.Output, [], [], NeededAdministrator: false);
 
-        var outputs = await OutputsAsync();
+        var outputs = Outputs();
         var runner = new Runner();
         var run = await DeployAsAsync(role);
         var needsAdministrator = !run.Succeeded && (run.Output.Contains(Administrator) || run.Output.Contains("not authorized"));
@@ -132,7 +132,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
         var after = await lab.TasksBySlotAsync();
         var restarted = before.Keys.Where(slot => slot != "kibana" && after.GetValueOrDefault(slot, before[slot]) != before[slot]);
         var changes = runner.Writes.Where(write => write.IsAChange && !Routine.IsMatch(write.Name)).Select(write => write.Name);
-        if (await OutputsAsync() != outputs) changes = changes.Append("the stack's outputs");
+        if (Outputs() != outputs) changes = changes.Append("the stack's outputs");
         return new(null, [.. changes.Distinct()], [.. restarted], needsAdministrator);
 
         async Task<LabRun> DeployAsAsync(AWSCredentials? caller)
@@ -143,8 +143,7 @@ internal sealed partial class PlanCase(Lab lab, History history)
         }
     }
 
-    private async Task<string> OutputsAsync() =>
-        (await AppliedGraph.ReadAsync(lab.Settings, lab.Cancellation))!.Graph.Outputs.GetRawText();
+    private string Outputs() => AppliedGraph.Read(lab.Settings)!.Graph.Outputs.GetRawText();
 
     private Task<LabRun> RunAsync(string command, AWSCredentials? role = null) =>
         lab.RunAsync(PrintedAdvice.Words(command), new() { Role = role });

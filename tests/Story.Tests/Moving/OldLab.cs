@@ -23,6 +23,20 @@ internal sealed class OldLab(Lab own, PlainClient client, Uri node) : OldSide, I
     {
         var port = $"{TestPorts.Free()}";
         var own = await Lab.OpenAsync(Shape.Empty.With(("ClusterName", "old"), ("ElasticsearchVersion", version), ("LocalPort", port)));
+        try
+        {
+            return await SetUpAsync(own, lab);
+        }
+        catch
+        {
+            // A lab that stayed open would make all later tests fail.
+            await own.DisposeAsync();
+            throw;
+        }
+    }
+
+    private static async Task<OldLab> SetUpAsync(Lab own, Lab lab)
+    {
         await own.MustAsync("Deploy");
         var bucket = Directory.CreateDirectory(Path.Combine(lab.Settings.LocalSnapshotFolder, Bucket));
         Folders.Link(Path.Combine(own.Settings.LocalSnapshotFolder, Bucket), bucket.FullName);

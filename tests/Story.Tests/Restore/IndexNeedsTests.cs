@@ -16,6 +16,7 @@ public sealed class IndexNeedsTests : LabScenario
         await Lab.SendAsync("PUT", path, body);
         await Lab.SendAsync("PUT", events, settings is null ? null : $$"""{"settings":{{settings}}}""");
         await Lab.CreateIndexAsync("other");
+        await Lab.UntilAsync(Lab.IsGreenAndComplete);
         await Lab.MustAsync("Snapshot");
         foreach (var lost in new[] { events, path, "/other" }) await Lab.SendAsync("DELETE", lost);
 

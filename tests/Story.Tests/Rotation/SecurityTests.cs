@@ -23,7 +23,7 @@ public sealed class SecurityTests : LabScenario
         Assert.Contains(first["ProvisionInfra"].Facts, fact => fact is { Key: "security", Value: "TLS and users" });
         // Roll and smoke test had every right they asked for: what is refused would only be noted there as not read.
         var log = Path.Combine(Lab.Settings.LocalFolder, "log.txt");
-        Assert.DoesNotContain("is unauthorized for user", File.ReadAllText(log), StringComparison.Ordinal);
+        Assert.DoesNotContain("is unauthorized for user", RepositoryCopy.Read(log), StringComparison.Ordinal);
         await Lab.CreateIndexAsync("books");
         var node = (await Lab.ClientAsync()).Nodes[0];
         var (smoke, deploy) = (await LoginAsync(ClusterUse.Smoke), await LoginAsync(ClusterUse.Deploy));
@@ -62,7 +62,7 @@ public sealed class SecurityTests : LabScenario
         using var plain = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         await Assert.ThrowsAsync<HttpRequestException>(() => plain.GetStringAsync($"http://{node.Authority}/"));
 
-        Assert.Contains($"is unauthorized for user [{smoke.User}]", File.ReadAllText(log), StringComparison.Ordinal);
+        Assert.Contains($"is unauthorized for user [{smoke.User}]", RepositoryCopy.Read(log), StringComparison.Ordinal);
         var admin = await LoginAsync(ClusterUse.Admin);
         Assert.Empty(Lab.FilesWith([smoke.Password, deploy.Password, admin.Password, "PRIVATE KEY"]));
         // That it would have found something: names of users are no secret.

@@ -123,12 +123,12 @@ public sealed class EmbeddedEngineTests : LabScenario
         Assert.Equal("parameter-initial-masters", (await RunAsync()).Changes.Single().Name);
 
         // An extra line break shows whether the cached graph was reused. A manually edited graph file is exported again instead.
-        var exported = (await AppliedGraph.ReadAsync(Lab.Settings, default))!;
+        var exported = AppliedGraph.Read(Lab.Settings)!;
         var file = Path.Combine(Lab.Copy.LocalFolder, "applied-graph.json");
         File.AppendAllText(file, "\n");
         await RunAsync();
         Assert.Equal(exported.Json, File.ReadAllText(file));
-        await AppliedGraph.SaveAsync(Lab.Settings, exported with { Json = $"{exported.Json}\n" }, default);
+        AppliedGraph.Save(Lab.Settings, exported with { Json = $"{exported.Json}\n" });
         await RunAsync();
         Assert.EndsWith("\n\n", File.ReadAllText(file));
     }

@@ -30,7 +30,7 @@ public sealed record InfraPlan(ResourceGraph Graph, string Json, GraphDiff Diff,
     {
         var slotsNeedX86 = settings.Infra.Slots.Any(slot => InstanceTypes.Find(slot.InstanceType) is { Arm: false });
         var hasSpareX86Image = settings.Platforms.Count > 1 && !slotsNeedX86;
-        if (settings.Cloud == CloudKind.Local) since ??= (await AppliedGraph.ReadAsync(settings, cancellation))?.Json;
+        if (settings.Cloud == CloudKind.Local) since ??= AppliedGraph.Read(settings)?.Json;
         var before = since is null ? null : ResourceGraph.Parse(since) with { HasSpareX86Image = hasSpareX86Image };
 
         var declared = AmiLock.Pinned(settings);

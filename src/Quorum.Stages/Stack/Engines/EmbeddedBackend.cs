@@ -20,7 +20,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
     public async Task<StackState> ReadAsync()
     {
-        var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
+        var saved = AppliedGraph.Read(settings);
         if (saved is null) return StackState.Missing;
         if (!File.Exists(_journal)) return StateOf(saved.Graph, []);
 
@@ -44,7 +44,7 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
 
     public async Task SaveAsync(AppliedGraph graph, IReadOnlyList<PendingOperation> pending)
     {
-        await AppliedGraph.SaveAsync(settings, graph, CancellationToken.None);
+        AppliedGraph.Save(settings, graph);
         if (pending.Count == 0)
         {
             File.Delete(_journal);

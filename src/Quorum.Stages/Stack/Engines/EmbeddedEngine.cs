@@ -44,7 +44,7 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
     {
         var wanted = await WantedAsync();
         var before = await PresentAsync(refresh, cancellation);
-        var saved = await AppliedGraph.ReadAsync(settings, cancellation);
+        var saved = AppliedGraph.Read(settings);
         var remembered = (await ReadAsync(cancellation)).Graph;
         var drift = GraphDiff.Between(remembered, before.Graph);
         var redeclared = GraphDiff.Between(remembered, wanted.Graph).Changed.ToDictionary(change => change.Key.Urn, change => change.Value);
@@ -137,12 +137,12 @@ internal sealed class EmbeddedEngine(QuorumSettings settings, bool writes, Embed
         if (_wanted is not null) return _wanted.Value;
 
         var identity = GraphIdentity.Of(_config!, settings.Profile);
-        var saved = await AppliedGraph.ReadAsync(settings, CancellationToken.None);
+        var saved = AppliedGraph.Read(settings);
         var wanted = saved?.Identity == identity ? saved : new(await GraphExport.ExportAsync(_config!, settings.Profile), identity);
 
         // The Pulumi program's output is cached under a hash of its code and settings. A stack update normally saves that hash, but no
         // update runs if changed code gives the same output. Save the hash here, or every later command would miss the cache.
-        if (writes && wanted != saved && wanted.Json == saved?.Json) await AppliedGraph.SaveAsync(settings, wanted, CancellationToken.None);
+        if (writes && wanted != saved && wanted.Json == saved?.Json) AppliedGraph.Save(settings, wanted);
         return _wanted ??= (wanted, wanted.Graph);
     }
 

@@ -60,7 +60,7 @@ internal sealed class EmbeddedRecovery(QuorumSettings settings, EmbeddedAccount 
     {
         var volumes = new DirectoryInfo(Path.Combine(settings.LocalFolder, "volumes"));
         var names = (volumes.Exists ? volumes.GetDirectories() : []).Select(slot => DriftGuard.VolumeOf(slot.Name)).ToList();
-        if (File.Exists(_keptNames)) names.AddRange(await File.ReadAllLinesAsync(_keptNames));
+        if (File.Exists(_keptNames)) names.AddRange(File.ReadAllLines(_keptNames));
         if (names.Count == 0) return [];
 
         var declared = ResourceGraph.Parse(await GraphExport.ExportAsync(AmiLock.Pinned(settings), settings.Profile));

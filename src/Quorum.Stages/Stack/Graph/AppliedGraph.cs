@@ -23,7 +23,7 @@ internal sealed record AppliedGraph(string Json, string? Identity)
     public ResourceGraph Graph => _last is { } last && last.Json == Json ? last.Graph : ResourceGraph.Parse(Json);
 
     /// <summary>Reads the resources that were last applied to the embedded AWS. Returns null before the first stack update.</summary>
-    public static async Task<AppliedGraph?> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    public static AppliedGraph? Read(QuorumSettings settings)
     {
         var file = Path.Combine(settings.LocalFolder, FileName);
         if (!File.Exists(file)) return null;
@@ -58,14 +58,14 @@ internal sealed record AppliedGraph(string Json, string? Identity)
         }
     }
 
-    public static async Task SaveAsync(QuorumSettings settings, AppliedGraph graph, CancellationToken cancellation)
+    public static void Save(QuorumSettings settings, AppliedGraph graph)
     {
         Directory.CreateDirectory(settings.LocalFolder);
-        await WriteAsync(FileName, graph.Json);
-        await WriteAsync(IdentityFileName, $"{graph.Identity}\n{DigestOf(graph.Json)}\n");
+        Write(FileName, graph.Json);
+        Write(IdentityFileName, $"{graph.Identity}\n{DigestOf(graph.Json)}\n");
 
         // Written under another name and then renamed, so that a killed run never leaves half a file.
-        async Task WriteAsync(string name, string text)
+        void Write(string name, string text)
         {
             var file = Path.Combine(settings.LocalFolder, name);
             File.WriteAllText(file + ".new", text);

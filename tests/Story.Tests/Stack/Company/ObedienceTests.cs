@@ -39,7 +39,7 @@ public sealed class ObedienceTests : CompanyScenario
         await Lab.MustAsync($"Destroy --confirm {Lab.ClusterName}");
 
         // A command may continue after a denied call, so the test also checks the account's log.
-        Assert.DoesNotContain(File.ReadLines(Path.Combine(Lab.Settings.LocalFolder, "log.txt")), line => line.Contains("AccessDenied"));
+        Assert.DoesNotContain("AccessDenied", RepositoryCopy.Read(Path.Combine(Lab.Settings.LocalFolder, "log.txt")));
     }
 
     [Theory]
