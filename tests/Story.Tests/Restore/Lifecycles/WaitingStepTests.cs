@@ -116,7 +116,8 @@ public sealed class WaitingStepTests : LifecycleScenario
 
     private async Task RequireWorkingAsync(List<Caught> all)
     {
-        await Ilm.ThreePollsAsync();
+        // Let the indices come to rest first. While they all begin their policies again, a slow master lets other changes time out.
+        await Ilm.PollOftenAsync();
         foreach (var each in all)
         {
             var (phase, first) = (each.Stop.Step.Split('/')[0], each.Series.First);
@@ -130,6 +131,7 @@ public sealed class WaitingStepTests : LifecycleScenario
             Assert.Equal(each.Date, await Ilm.DateOfAsync(first));
         }
 
+        await Ilm.ThreePollsAsync();
         await Ilm.UntilGreenAsync();
         foreach (var (_, series) in all)
         {
