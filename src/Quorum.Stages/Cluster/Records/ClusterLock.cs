@@ -118,7 +118,8 @@ internal sealed class ClusterLock(StageContext context) : IAsyncDisposable
         context.Say($"The previous run has just ended. Waiting {Durations.Text(Handover)}, so that SSM shows its last changes.");
 
         // The wait cannot be cancelled, because the caller could not release the lock yet.
-        await context.PlainClock.Delay(Handover, CancellationToken.None);
+        var wait = new Wait("SSM to show the previous run's changes", Handover, Handover / 5, context.PlainClock);
+        await wait.PollsAsync(CancellationToken.None).LastAsync();
     }
 
     private async Task<Action?> PermitAsync()
