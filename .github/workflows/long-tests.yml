@@ -102,7 +102,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27]
+        part: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29]
     runs-on: ${{ vars.TRIALS_RUNNER || 'ubuntu-24.04' }}
     timeout-minutes: 30
     permissions:
@@ -114,7 +114,7 @@ jobs:
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
       - run: .github/scripts/pull-official-images.sh
-      - run: exec ./build.sh TestContainers --trials scheduled --test-part "$PART/27" --trials-complete "$COMPLETE"
+      - run: exec ./build.sh TestContainers --trials scheduled --test-part "$PART/29" --trials-complete "$COMPLETE"
         shell: sudo --preserve-env --preserve-env=PATH bash -e {0} # some tests mount disks or drop packets
         env:
           PART: ${{ matrix.part }}

@@ -203,7 +203,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
     [InlineData("https://feed.example", "", 2)]
     [InlineData("https://feed.example", "Test", 0)]
     [InlineData("https://feed.example", "TestScheduled --test-part 2/10", 0)]
-    [InlineData("https://feed.example", "TestContainers --trials scheduled --test-part 3/27 --trials-complete true", 0)]
+    [InlineData("https://feed.example", "TestContainers --trials scheduled --test-part 3/29 --trials-complete true", 0)]
     public async Task Tag_Pushed_IsPublishedAfterTheTestsAndToAFeedIfOneIsNamed(string feed, string failing, int places)
     {
         using var desk = await _repository.DeskAsync();
