@@ -96,6 +96,6 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
         if (!ShowsEverything) return new(message, $"for more details, run {Advice.Again.With("--verbosity", "verbose")}", error);
 
         console.Print(Redaction.Shared.Apply($"{error}"));
-        return new(message, "if the stack trace above does not show the cause, include it in a bug report", error);
+        return new(message, $"fix the cause, then run {Advice.Again}; if this is a bug, report it with the stack trace above", error);
     }
 }

@@ -17,7 +17,7 @@ public sealed class UnexpectedErrorTests : LabScenario
         Assert.Contains("./build.sh Status --verbosity verbose", brief.Output);
         Assert.DoesNotContain(nameof(RunWithABugAsync), brief.Output);
         Assert.Contains(nameof(RunWithABugAsync), verbose.Output);
-        Assert.DoesNotContain("--verbosity", verbose.Output);
+        Assert.DoesNotContain("for more details", verbose.Output);
         Assert.DoesNotContain(Secret, verbose.Output);
     }
 
