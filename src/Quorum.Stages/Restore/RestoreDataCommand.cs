@@ -4,6 +4,7 @@ using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.History;
+using Quorum.Input.Settings;
 using Quorum.Kibana;
 using Quorum.Moving;
 using Quorum.Pipeline;
@@ -13,7 +14,9 @@ using Quorum.Running;
 using Quorum.Running.Unfinished;
 using Quorum.Secrets;
 using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
 using Quorum.Snapshots.Lifecycles;
+using Quorum.Snapshots.Repair;
 using Quorum.Snapshots.Restore;
 
 namespace Quorum.Restore;
@@ -95,6 +98,7 @@ internal sealed record RestoreDataCommand(
         {
             inPlace.RequireConfirmed(Confirm);
             plans?.RequireConfirmed(Confirm, run.Settings.Consent);
+            RequireRenamedAllowed(inPlace, plans, run.Settings.Consent);
             await inPlace.AdoptRefillsAsync();
             if (plans is null) return await OnlyRepairAsync(session, inPlace);
 
@@ -115,6 +119,23 @@ internal sealed record RestoreDataCommand(
             var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
             return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
         }
+    }
+
+    /// <summary>
+    /// Requires <c>--allow</c> for each live index that matches only by the name that it had before ILM renamed it. A script that always
+    /// passes <c>--confirm</c> may rely on such an index being left alone.
+    /// </summary>
+    private void RequireRenamedAllowed(InPlaceRestore inPlace, RestorePlans? plans, Consent consent)
+    {
+        var replaced = inPlace.Plan.Damaged.Select(index => index.Name).Concat(plans?.Replaced.Indices ?? []);
+        var renamed = replaced.Where(index => !IsRequested(index) && IsRequested(IndexForms.FirstName(index))).ToList();
+        if (renamed.TrueForAll(consent.AllowsThisRun)) return;
+
+        throw new StageException(
+            $"Nothing was changed: the restore would also replace {Words.List(renamed)}, which ILM created from an index that you named.",
+            $"if you want that, allow it by name: {consent.Allowing(renamed, consent.Confirming)}");
+
+        bool IsRequested(string index) => Request.Indices.Any(pattern => RequestedIndices.SelectsName(pattern, index));
     }
 
     private async Task<bool> HasBegunToReplaceStateAsync(CommandRun run) => ReplacesState && await RestoreSession.IsOpenAsync(run, Request);

@@ -73,7 +73,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 
     /// <summary>Returns true if the pattern selects the index. A data stream's name also selects its backing indices.</summary>
-    private static bool SelectsName(string pattern, string index)
+    public static bool SelectsName(string pattern, string index)
     {
         if (pattern == index || Matches($"*.ds-{pattern}-????.??.??-??????", index)) return true;
 

@@ -81,9 +81,10 @@ public sealed class RenamedIndexTests : LifecycleScenario
 
         Assert.Matches($"already exist: {live}", (await Lab.RunAsync(restore)).Output);
         Assert.Matches($"needs confirmation, because {live}", (await Lab.RunAsync($"{restore} --restore-replace")).Output);
+        Assert.Contains($"--allow {live}", (await Lab.RunAsync($"{restore} --restore-replace {Confirmed}")).Output);
         Assert.Equal([live], await IndicesAsync("*web*"));
 
-        await Lab.MustAsync($"{restore} --restore-replace {Confirmed}");
+        await Lab.MustAsync($"{restore} --restore-replace {Confirmed} --allow {live}");
         Assert.Equal([saved], await IndicesAsync("*web*"));
     }
 
@@ -97,7 +98,8 @@ public sealed class RenamedIndexTests : LifecycleScenario
         await Lab.UntilShardsSettleAsync();
 
         Assert.Matches($"{shrunken}.* needs your confirmation", (await Lab.RunAsync("RestoreData --restore-indices web-*")).Output);
-        await Lab.MustAsync($"RestoreData --restore-indices web-* {Confirmed}");
+        Assert.Contains($"--allow {shrunken}", (await Lab.RunAsync($"RestoreData --restore-indices web-* {Confirmed}")).Output);
+        await Lab.MustAsync($"RestoreData --restore-indices web-* {Confirmed} --allow {shrunken}");
 
         Assert.Equal(Ilm.Documents, await Lab.CountAsync("*web*"));
     }
