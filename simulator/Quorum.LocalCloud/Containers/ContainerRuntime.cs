@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using Docker.DotNet;
 using Docker.DotNet.Models;
 using Quorum.LocalCloud.Faults;
@@ -76,7 +77,7 @@ internal sealed class ContainerRuntime(
     private string VolumesFolder => Path.Combine(world.Folder, "volumes");
 
     public static bool IsEngineFailure(Exception e) =>
-        e is DockerApiException or HttpRequestException or IOException or TimeoutException or OperationCanceledException;
+        e is DockerApiException or HttpRequestException or SocketException or IOException or TimeoutException or OperationCanceledException;
 
     /// <summary>Starts the containers' network unless it runs. Containers of an earlier one could reach nobody, so they go.</summary>
     public async Task EnsureNetworkAsync()
