@@ -87,8 +87,10 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
             _cloud = await TestCloud.StartAsync();
             var config = new InfraConfig
             {
-                ClusterName = "quorum-test", Region = Graphs.Region, AccountId = "000000000000",
-                    GitHubRepository = "octo-org@1234/octo-repo@5678",
+                ClusterName = "quorum-test",
+                Region = Graphs.Region,
+                AccountId = "000000000000",
+                GitHubRepository = "octo-org@1234/octo-repo@5678",
             };
             await Graphs.ApplyAsync(_cloud, (JsonObject)JsonNode.Parse(await GraphExport.ExportAsync(config, "dev"))!);
             await Tokens.RegisterAsync(_cloud.Http, _cloud.Url);
@@ -127,8 +129,10 @@ public sealed partial class WebIdentityTests(WebIdentityTests.Account account) :
             using var sts = Sts(new AnonymousAWSCredentials());
             return (await sts.AssumeRoleWithWebIdentityAsync(new()
             {
-                RoleArn = $"arn:aws:iam::000000000000:role/quorum-test-{Graphs.Region}-{role}", RoleSessionName = "job",
-                WebIdentityToken = token, DurationSeconds = seconds,
+                RoleArn = $"arn:aws:iam::000000000000:role/quorum-test-{Graphs.Region}-{role}",
+                RoleSessionName = "job",
+                WebIdentityToken = token,
+                DurationSeconds = seconds,
             })).Credentials;
         }
 
