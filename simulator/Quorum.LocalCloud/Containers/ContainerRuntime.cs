@@ -77,7 +77,8 @@ internal sealed class ContainerRuntime(
     private string VolumesFolder => Path.Combine(world.Folder, "volumes");
 
     public static bool IsEngineFailure(Exception e) =>
-        e is DockerApiException or HttpRequestException or SocketException or IOException or TimeoutException or OperationCanceledException;
+        e is DockerApiException or HttpRequestException or IOException or TimeoutException or OperationCanceledException
+            or AggregateException { InnerException: SocketException };
 
     /// <summary>Starts the containers' network unless it runs. Containers of an earlier one could reach nobody, so they go.</summary>
     public async Task EnsureNetworkAsync()
