@@ -78,7 +78,7 @@ internal sealed partial class PlayedRunner(
         if (CancelAt is not null) all["QUORUM_PROGRESS"] = "all";
         foreach (var (name, value) in variables) all[name] = value?.ToString() ?? "";
         // This script would clone the repository and compile it, and a played job compiles nothing.
-        if (command == ".github/scripts/other-machine.sh") command = "exec ./build.sh Test";
+        if (command == ".github/scripts/other-machine.sh") command = $"test -x {command}";
         string[] arguments = ["-e", _folder.Write("step.sh", command)];
         var start = ProcessRun.Start("/bin/bash", Path.GetFullPath(folder, Workspace), arguments, all);
         Task? cancelling = null;
