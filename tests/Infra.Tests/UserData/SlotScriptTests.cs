@@ -20,7 +20,7 @@ public sealed class SlotScriptTests : IDisposable
     public SlotScriptTests()
     {
         LinuxOnly.ForInstances();
-        root = Directory.CreateTempSubdirectory("quorum-slot-").FullName;
+        root = Folders.RealPath(Directory.CreateTempSubdirectory("quorum-slot-"));
         Directory.CreateDirectory(At("bin"));
         Directory.CreateDirectory(At("dev/disk/by-id"));
         File.WriteAllText(Device, "");

@@ -54,6 +54,8 @@ public sealed class EntrypointTests : IDisposable
     private async Task<Answer> Run(params string[] arguments)
     {
         var start = new ProcessStartInfo("/bin/bash") { RedirectStandardOutput = true, RedirectStandardError = true };
+        // A container does not have the user's locale. In a Turkish one, I is not the capital of i.
+        start.Environment["LC_ALL"] = "C";
         start.ArgumentList.Add(folder[EntryPointFiles.Script]);
         foreach (var argument in arguments) start.ArgumentList.Add(argument);
         foreach (var name in start.Environment.Keys.Where(name => name.StartsWith("QUORUM_", StringComparison.Ordinal)).ToList())
