@@ -12,8 +12,16 @@ internal static class FailedSlots
             return new Decision(DecisionKind.Wait, view.Failed, WaitFor.Join, HaltReason.ClusterUnreadable(view.Cluster.Unread!));
         if (Untried(view) is { IsEmpty: false } again) return new Decision(DecisionKind.Stop, again, Next: Reads.Ecs);
         var touched = view.Failed & view.Record.TouchedSlots;
-        return touched.IsEmpty ? OfOthers(view) : OfThisRoll(view, touched);
+        if (!touched.IsEmpty) return OfThisRoll(view, touched);
+
+        var added = view.Failed.Where(slot => IsNewAndGivenUp(view, slot));
+        return added.IsEmpty ? OfOthers(view) : Decider.Halt(HaltReason.NewSlotFailed, view, added.First);
     }
+
+    /// <summary>Waiting does not help a slot that this roll added, once ECS has stopped starting its task.</summary>
+    private static bool IsNewAndGivenUp(RollView view, int slot) => view.Record.Direction == RollDirection.Forward
+        && view.Record.PreviousOf(slot) is null
+        && view.Ecs.Slots[slot] is { InstanceReady: true, Rollout: RolloutState.Failed };
 
     private static Decision OfOthers(RollView view)
     {
