@@ -26,6 +26,9 @@ internal sealed record RunWatch
     /// <summary>The width of the user's terminal. If null, the output is a log that shows every step.</summary>
     public int? Columns { get; init; }
 
+    /// <summary>Replies to the run's questions. By default, nobody is there to reply.</summary>
+    public Keyboard Keyboard { get; init; } = new(_ => null, IsAtATerminal: false);
+
     public CancellationToken CtrlC { get; init; }
 
     /// <summary>Receives each piece of output as soon as it is printed.</summary>
@@ -161,7 +164,7 @@ internal sealed partial class Lab
         if (watch.Columns is { } columns) (console.Profile.Width, console.Profile.Capabilities.Interactive) = (columns, true);
 
         var isVerbose = watch.Columns is null || input.Text("Verbosity")?.ToLowerInvariant() == "verbose";
-        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose };
+        var display = new ConsoleDisplay(console, console) { ShowsEverything = isVerbose, Keyboard = watch.Keyboard };
         using var interrupt = CancellationTokenSource.CreateLinkedTokenSource(Cancellation, watch.CtrlC);
         await using var runner = new CommandRunner(settings, watch.Clock ?? Clock, plan, display)
         {

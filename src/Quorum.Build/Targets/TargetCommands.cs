@@ -117,7 +117,7 @@ internal sealed class TargetCommands(BuildInput input)
 
     public RestartCommand Restart => new(SlotToRestart: Text(nameof(IOperate.SlotToRestart)));
 
-    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)));
+    public RollbackCommand Rollback => new(EcsAlone: input.IsOn(nameof(IOperate.EcsAlone)), Confirm: Text(nameof(IDestroy.Confirm)));
 
     public ApplicationCommand Application => new(
         ApplicationName: Text(nameof(IApplications.ApplicationName)),

@@ -105,7 +105,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
     public static string Outcome(RollResult result) => result.End switch
     {
         RollEnd.Completed => result.ChangedNothing ? "nothing to do" : "completed",
-        RollEnd.RolledBack => "rolled back",
+        RollEnd.RolledBack => RollReport.RolledBack,
         RollEnd.Superseded => "superseded",
         _ => "halted",
     };

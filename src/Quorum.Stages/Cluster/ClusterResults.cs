@@ -1,3 +1,4 @@
+using Quorum.Cluster.Deployments;
 using Quorum.Pipeline;
 using Quorum.Running;
 
@@ -28,8 +29,14 @@ internal static class ClusterResults
     extension(CommandRun run)
     {
         /// <summary>Returns the cluster that this run provisioned, or otherwise looks up the existing cluster.</summary>
-        public async Task<ProvisionedCluster> ClusterAsync() =>
-            run.Results.Cluster ?? (run.Results.Found = await run.Context.FindClusterAsync(run.Cancellation));
+        public async Task<ProvisionedCluster> ClusterAsync()
+        {
+            if (run.Results.Cluster is { } known) return known;
+
+            var found = await run.Context.FindClusterAsync(run.Cancellation);
+            if (!run.DeploysTheCheckout) await run.Context.KeepHotfixInAdviceAsync(run.Cancellation);
+            return run.Results.Found = found;
+        }
     }
 }
 

@@ -1,3 +1,4 @@
+using Quorum.Cluster.Deployments;
 using Quorum.Declarations.Deploying;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -42,14 +43,18 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
         {
             await step;
         }
-        catch (StageException held) when (held.IsHeldBySlot)
+        catch (StageException failure) when (failure.InnerException is not OutOfTimeException)
         {
-            var messages = await ApplyAsync();
+            var messages = failure.IsHeldBySlot ? await ApplyAsync() : LoginsInEffect();
             if (messages.Count == 0) throw;
 
-            throw With(held, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
+            throw With(failure, string.Concat(messages.Select(line => $"{Environment.NewLine}{line}")));
         }
     }
+
+    private IReadOnlyList<string> LoginsInEffect() => declarations.AppliedBeforeTheRoll is [_, ..] changes
+        ? [$"These changes to logins were applied before the roll, and stay in effect: {string.Join("; ", changes)}."]
+        : [];
 
     /// <returns>Why the logins were not applied, or null if they were.</returns>
     private async Task<string?> TryLoginsAsync()
@@ -64,7 +69,7 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
             return failure.Message;
         }
 
-        Task GuardAsync() => removals.RequireForLoginsAsync(cluster, run.Cancellation);
+        Task GuardAsync(IReadOnlyList<Difference> changes) => removals.RequireForLoginsAsync(cluster, changes, run.Cancellation);
     }
 
     private static StageException With(StageException held, string lines) => held is RollEndedException { Report: var report }
@@ -77,15 +82,17 @@ internal sealed class HeldRoll(CommandRun run, ProvisionedCluster cluster, Clust
     {
         try
         {
-            if (!await cluster.HasFormedAsync(run.Cancellation) || await cluster.WhyAwayAsync(run.Cancellation) is not null) return [];
+            var responds = await cluster.HasFormedAsync(run.Cancellation) && await cluster.WhyAwayAsync(run.Cancellation) is null;
+            if (!responds) return LoginsInEffect();
 
             await removals.RequireForDefinitionsAsync(cluster, run.Cancellation);
             return await declarations.ApplyBeforeTheRollAsync(cluster, run.Progress, run.Cancellation);
         }
         catch (Exception failure) when (failure is StageException or ElasticsearchException or TransientPortException)
         {
-            return [$"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
-                + $"but that step failed too: {failure.Message}"];
+            var failed = $"The changes in {DeclarationsDeployer.Title} are normally applied even if the roll halts, "
+                + $"but that step failed too: {failure.Message}";
+            return [.. LoginsInEffect(), failed];
         }
     }
 }

@@ -34,7 +34,10 @@ internal sealed record ProvisionInfraCommand(string? Confirm = null) : Command
         var update = new StackUpdate(context, run.Progress) { IsPartOfDeployment = true };
         var result = await update.RunAsync(guard, new LeavingSlots(context).CheckAndKeepAsync, run.Cancellation);
         await guard.DeleteServicesAsync(run.Cancellation);
-        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, run.Cancellation);
+
+        // An update without changes has recorded no step yet, but its commit is deployed too.
+        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, run.Cancellation);
+        await context.Journal.FinishStackAsync(run.Cancellation);
 
         var cluster = new ProvisionedCluster(context, result.Outputs);
         var outcome = result.Outcome.With(await context.CheckAccountAsync(run.Progress, run.Cancellation));

@@ -1,5 +1,4 @@
 using Quorum.Cluster;
-using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Roll.Back;
@@ -39,10 +38,7 @@ internal static class RefusedJob
             const string none = "no login to remove or add (users.yml is checked even if the deployment is refused)";
             if (changes is []) return StageOutcome.Unchanged(Name, none);
 
-            var summary = string.Join("; ", changes);
-            var line = $"the deployment was refused, but login changes cannot wait and were applied anyway: {summary}";
-            await run.Context.Deployed.ChangeAsync(now => now.Listing(line), run.Cancellation);
-            return StageOutcome.Changed(Name, summary);
+            return StageOutcome.Changed(Name, string.Join("; ", changes));
         }
     }
 }

@@ -79,8 +79,9 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
         // Take a snapshot if this is an upgrade, then roll.
         var next = await NextDeployment.ReadAsync(run.Context, image.Tag, [.. PlannedNode.Of(cluster.Infra.Slots)], run.Cancellation);
-        var snapshot = !next.IsHeld ? await new UpgradeSnapshot(run.Context, cluster).TakeAsync(run.Progress, run.Cancellation) : [];
-        var renewed = await certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation);
+        var upgrade = new UpgradeSnapshot(run.Context, cluster);
+        var snapshot = next.IsHeld ? [] : await held.WatchAsync(upgrade.TakeAsync(run.Progress, run.Cancellation));
+        var renewed = await held.WatchAsync(certificates.RenewWhatIsDueAsync(run.Settings.ClientsRestarted, run.Cancellation));
         var rolling = next.IsHeld
             ? HoldAsync(run, new(next, cluster))
             : new NodeJournal(cluster).RecordAsync(next, () => RollAsync(run, cluster, image), run.Cancellation);
@@ -171,7 +172,7 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
 
     private async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, ProvisionedCluster cluster, PushedImage image)
     {
-        var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
+        var roll = new ProvedRoll(run.Context, cluster);
         var types = new NewInstanceTypes(run.Context, cluster);
         var moving = await types.FindAsync(run.Cancellation);
         if (await types.CanBeSingleRollAsync(moving, image, run.Cancellation))
@@ -206,11 +207,14 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
     {
         var kibana = cluster.Kibana;
         if (kibana is null || image.Kibana is null) return outcome;
-        if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion) return outcome;
+        if (run.Results.Held is { } held && held.Version != run.Settings.ElasticsearchVersion)
+            return outcome.Warn($"Kibana was not updated, because the nodes were rolled back to version {held.Version}");
 
-        await new NodeJournal(cluster).NoteKibanaAsync(run.Cancellation);
+        await run.Context.Journal.BeginKibanaAsync(run.Context.Wanted.Kibana, run.Cancellation);
         var task = KibanaTask.Of(image.Kibana.ByDigest, run.Settings);
-        return outcome.WithKibana(await kibana.DeployAsync(task, run.Progress, run.Cancellation));
+        var deployed = await kibana.DeployAsync(task, run.Progress, run.Cancellation);
+        await run.Context.Deployed.FinishAsync(StepKind.Kibana, run.Cancellation);
+        return outcome.WithKibana(deployed);
     }
 
     private static async Task<StageOutcome> AdviseAsync(

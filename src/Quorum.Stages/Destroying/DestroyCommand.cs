@@ -63,15 +63,14 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         try
         {
             await run.Work.BeforeAsync(Change.Lasts);
-            await context.Deployed.NoteVolumesAsync(await context.DeployedImages.VersionsAsync(run.Cancellation), run.Cancellation);
+            await RecordIntentAsync(context, stack.State.Graph, plan, run.Cancellation);
             await new ClusterShutdown(context).RunAsync(run.Progress, run.Cancellation);
             await teardown.EmptyBucketsAsync(plan, run.Cancellation);
 
             if (plan.EndsTheCluster) await run.Work.RecordGoalAsync(Overlaps.DeletingTheData);
             var outcome = await teardown.RunAsync(plan, run.Cancellation);
 
-            // Delete Quorum's state in SSM last. While the data volumes exist, the cluster can be deployed again and needs that state.
-            if (plan.EndsTheCluster) await context.Store.ForgetRecordsAsync(run.Cancellation);
+            await RecordResultAsync(context, plan, run.Cancellation);
             await run.Work.ForgetAsync();
 
             var left = stack.State.Graph with { Resources = [.. stack.State.Graph.Resources.IntersectBy(plan.Kept, each => each.Urn)] };
@@ -118,6 +117,28 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
 
         var given = Confirm ?? output.Ask($"Type {clusterName} to confirm: ");
         return given == clusterName;
+    }
+
+    private static async Task RecordIntentAsync(StageContext context, ResourceGraph stack, DestroyPlan plan, CancellationToken cancellation)
+    {
+        await context.Journal.BeginSwitchOffAsync(await context.DeployedImages.VersionsAsync(cancellation), cancellation);
+
+        var volumes = stack.Resources.Where(resource => resource.Type == AwsTypes.Volume && plan.Deleted.Contains(resource.Urn));
+        await context.Journal.BeginVolumesAsync(volumes.Select(volume => volume.Name), "deleted", cancellation);
+    }
+
+    private static async Task RecordResultAsync(StageContext context, DestroyPlan plan, CancellationToken cancellation)
+    {
+        // Delete Quorum's state in SSM last. While the data volumes exist, the cluster can be deployed again and needs that state.
+        if (plan.EndsTheCluster)
+        {
+            context.Deployed.Leave();
+            await context.Store.ForgetRecordsAsync(cancellation);
+            return;
+        }
+
+        await context.Deployed.FinishAsync(StepKind.SwitchOff, cancellation);
+        await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
     }
 
     private static async Task<RemnantReport> ListRemnantsAsync(CommandRun run, ResourceGraph stack, IReadOnlyList<string> kept, string verb)

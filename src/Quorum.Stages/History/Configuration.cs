@@ -27,6 +27,9 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public Manifest Nodes => field ??= NodesOn(PlannedNode.Of(settings.Infra.Slots));
 
+    /// <summary>The items of <see cref="Nodes"/> that follow from the stack's settings. The image's files are not read.</summary>
+    public Manifest Slots => new(SlotItems(PlannedNode.Of(settings.Infra.Slots)));
+
     public Manifest Definitions =>
         field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashMark + each.Hash)));
 
@@ -41,10 +44,12 @@ internal sealed class Configuration(QuorumSettings settings)
     /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
     /// the nodes that exist in AWS may differ from the nodes in the profile.
     /// </summary>
-    public Manifest NodesOn(IEnumerable<PlannedNode> nodes)
+    public Manifest NodesOn(IEnumerable<PlannedNode> nodes) => new([.. Image, .. SlotItems(nodes)]);
+
+    private IEnumerable<(Item, string)> SlotItems(IEnumerable<PlannedNode> nodes)
     {
         var groups = nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group);
-        return new([.. Image, .. StackItemsNeedingRoll(), .. groups.SelectMany(GroupItems)]);
+        return StackItemsNeedingRoll().Concat(groups.SelectMany(GroupItems));
     }
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
@@ -104,12 +109,12 @@ internal sealed class Configuration(QuorumSettings settings)
             (ItemKind.Task, "heap", node.HeapMiB is { } heap ? $"{heap}m" : ""),
             (ItemKind.Task, "attributes", TextOf(node.Attributes)),
             (ItemKind.Shape, "roles", TextOf(node.Roles)),
-            (ItemKind.Shape, "instance type", node.InstanceType),
-            (ItemKind.Shape, "slots", TextOf(group.Select(each => each.Slot))),
+            (ItemKind.Shape, NodeItems.InstanceType, node.InstanceType),
+            (ItemKind.Shape, NodeItems.Slots, TextOf(group.Select(each => each.Slot))),
         ];
         return from item in items
                where item.Value != ""
-               select (new Item(item.Kind, $"the {item.What} of the group {group.Key}"), item.Value);
+               select (NodeItems.OfGroup(item.Kind, item.What, node.Group), item.Value);
     }
 
     private static string TextOf(object value) => value switch

@@ -38,7 +38,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     public List<ForeignChanges> OfImages() =>
     [
         .. Undone(Deployed.Nodes, then => then.Nodes),
-        .. Undone(record.History.IsPartlyRolled ? Deployed.Tried : null, then => then.Nodes),
+        .. Undone(Deployed.IsPartlyRolled ? Deployed.LastChange!.Attempts[^1] : null, then => then.Nodes),
         .. Undone(context.Settings.Kibana ? Deployed.Kibana : null, then => then.Kibana),
     ];
 

@@ -22,15 +22,27 @@ internal sealed record NextDeployment(
     /// already has that mark.
     /// </summary>
     public bool WouldBeRejected => Record.Deployed.Rejected?.Content != Content
-        && Record.History.RollbackPoint is { } point
-        && Record.WithRollback(point, new Dictionary<string, long>()).Deployed.Rejected?.Content == Content;
+        && Record.Deployed.LastChange?.Revisions is not null
+        && Record.Deployed.NextRejection(removesSecrets: false)?.Bad.Content == Content;
 
     public Advice Overruling =>
         Wanted.Settings.Consent.Allowing([RollbackVerdict.ConsentName], Advice.Deploy with { OfThisCheckout = true });
 
     public HeldBackException? Refusal => IsHeld ? Rollback!.Refusal(Record.Deployed, Overruling) : null;
 
-    public IEnumerable<string> Warnings => new[] { Record.History.Damage, IsHeld ? null : Rollback?.Warning }.OfType<string>();
+    public IEnumerable<string> Warnings
+    {
+        get
+        {
+            if (Record.History.Damage is { } damage) yield return damage;
+            if (IsHeld) yield break;
+
+            var facts = new RollbackFacts(Record.Deployed, Content, Nodes) { ManifestOf = Record.History.ManifestOf };
+            var onTheList = facts.Returning(Record.History.Rejections).Select(change => $"{change}");
+            var returning = Words.List((Rollback?.Returning ?? []).Union(onTheList), RollbackVerdict.ChangesNamed);
+            if (returning != "") yield return $"this deployment reapplies changes that were rolled back: {returning}";
+        }
+    }
 
     /// <summary>Compares the checkout with what is deployed. Uses the declared slots, even if they do not exist in AWS yet.</summary>
     /// <param name="tag">The tag of the checkout's image.</param>
@@ -48,16 +60,12 @@ internal sealed record NextDeployment(
         using var past = new PastConfigurations(context.Settings);
         var facts = new RollbackFacts(deployed, next.Content, next.Nodes)
         {
-            Rejected = NodesOf(deployed.Rejected),
-            Before = NodesOf(deployed.BeforeRejected ?? deployed.Nodes),
-            Running = NodesOf(deployed.Nodes),
+            ManifestOf = part => past.ManifestOf(part, history, then => then.Nodes),
+            StoredSecrets = deployed.RejectedSecrets is { Count: > 0 } ? await context.StoredSecretsAsync(cancellation) : [],
         };
-        if (history.RejectedSecrets is { Count: > 0 } secrets)
-            facts = facts with { RejectedSecrets = secrets, StoredSecrets = await context.StoredSecretsAsync(cancellation) };
-
-        return next with { Rollback = RollbackVerdict.Of(facts) };
-
-        Manifest? NodesOf(DeployedPart? part) => past.ManifestOf(part, history, then => then.Nodes);
+        var verdict = RollbackVerdict.Of(facts);
+        var blocked = verdict.Holds ? await BlockedSlotChanges.ReadAsync(context, slots, cancellation) : [];
+        return next with { Rollback = verdict with { New = [.. verdict.New, .. blocked] } };
     }
 
     /// <summary>
@@ -66,14 +74,19 @@ internal sealed record NextDeployment(
     /// </summary>
     public IReadOnlyList<string> Changes(bool skipsTheStack = false)
     {
-        var deployed = Record.Deployed;
-        (DeployedPart? Part, Manifest Next)[] parts =
+        (bool IsDeployed, StepKind Kind, Manifest Next)[] parts =
         [
-            (skipsTheStack ? null : deployed.Stack, Wanted.Stack),
-            (IsHeld ? null : deployed.Nodes, Nodes),
-            (deployed.Definitions, Wanted.Definitions),
-            (Wanted.Settings.Kibana ? deployed.Kibana : null, Wanted.Kibana),
+            (!skipsTheStack, StepKind.Stack, Wanted.Stack),
+            (!IsHeld, StepKind.Nodes, Nodes),
+            (true, StepKind.Definitions, Wanted.Definitions),
+            (Wanted.Settings.Kibana, StepKind.Kibana, Wanted.Kibana),
         ];
-        return StageException.Few([.. parts.SelectMany(each => Record.History.ManifestOf(each.Part)?.Describe(each.Next) ?? [])]);
+        var changes =
+            from part in parts
+            where part.IsDeployed
+            from change in Record.ChangesTo(part.Kind, part.Next) ?? []
+            where !change.Item.IsDerived
+            select $"{change}";
+        return StageException.Few([.. changes]);
     }
 }

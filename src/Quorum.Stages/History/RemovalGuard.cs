@@ -73,17 +73,17 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     public async Task RequireForDefinitionsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
         await RequireListedAsync(cluster, cancellation);
-        await context.Deployed.NoteDefinitionsAsync(DeclaredContent, context.Wanted.Definitions, cancellation);
+        await context.Journal.BeginDefinitionsAsync(DeclaredContent, context.Wanted.Definitions, cancellation);
     }
 
     /// <summary>
     /// Throws if applying <c>cluster/</c> would undo someone else's deployed changes. Otherwise, records this checkout as the source of the
     /// cluster's logins. Call this just before adding and removing logins.
     /// </summary>
-    public async Task RequireForLoginsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
+    public async Task RequireForLoginsAsync(ProvisionedCluster cluster, IReadOnlyList<Difference> changes, CancellationToken cancellation)
     {
         await RequireListedAsync(cluster, cancellation);
-        await context.Deployed.NoteLoginsAsync(DeclaredContent, keepsEarlier: false, cancellation);
+        await context.Journal.BeginLoginsAsync(DeclaredContent, changes, keepsEarlier: false, cancellation);
     }
 
     /// <summary>
@@ -104,7 +104,8 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         var deployer = new DeclarationsDeployer(context, context.Wanted.Declared);
         return await deployer.ApplyLoginsAsync(cluster, NoteAsync, progress, cancellation, change => reader.IsOwn(change, foreign));
 
-        Task NoteAsync() => context.Deployed.NoteLoginsAsync(DeclaredContent, reader.LacksEarlierLogins, cancellation);
+        Task NoteAsync(IReadOnlyList<Difference> changes) =>
+            context.Journal.BeginLoginsAsync(DeclaredContent, changes, reader.LacksEarlierLogins, cancellation);
     }
 
     private async Task RequireListedAsync(ProvisionedCluster cluster, CancellationToken cancellation)

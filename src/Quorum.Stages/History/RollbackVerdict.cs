@@ -4,30 +4,37 @@ using Quorum.Infra;
 
 namespace Quorum.History;
 
-/// <summary>
-/// The data needed to decide whether deploying a checkout would reapply changes that were rolled back. A null property is unknown.
-/// </summary>
+/// <summary>The data needed to decide whether deploying a checkout would reapply changes that were rolled back.</summary>
 /// <param name="Content">A hash of the checkout's image tag and node settings, for comparison with the hashes of past deployments.</param>
 internal sealed record RollbackFacts(Deployed Deployed, string Content, Manifest Wanted)
 {
-    public Manifest? Rejected { get; init; }
-
-    /// <summary>The nodes' settings and file hashes before the deployment that was rolled back.</summary>
-    public Manifest? Before { get; init; }
-
-    public Manifest? Running { get; init; }
-
-    /// <summary>The versions of the secure settings that the rollback removed from the nodes.</summary>
-    public IReadOnlyDictionary<string, long> RejectedSecrets { get; init; } = new Dictionary<string, long>();
+    /// <summary>Returns the settings and file hashes of a past node configuration, or null if they are unknown.</summary>
+    public Func<DeployedPart?, Manifest?> ManifestOf { get; init; } = _ => null;
 
     public IReadOnlyDictionary<string, long> StoredSecrets { get; init; } = new Dictionary<string, long>();
+
+    /// <summary>Lists the rolled-back changes that the checkout has and the nodes do not.</summary>
+    public List<Difference> Returning(IEnumerable<Rejection> rejections)
+    {
+        var running = ManifestOf(Deployed.Nodes);
+        var returning =
+            from rejection in rejections
+            from attempt in rejection.EarlierAttempts.Append(rejection.Bad)
+            from change in ChangesOf(new(attempt, rejection.Good)) ?? []
+            where Wanted[change.Item] == change.To && (running is null || running[change.Item] != change.To)
+            select change;
+        return [.. returning.DistinctBy(change => change.Item)];
+    }
+
+    /// <returns>The changes that were rolled back, or null if they are unknown.</returns>
+    public List<Difference>? ChangesOf(Rejection rejection) =>
+        (ManifestOf(rejection.Good), ManifestOf(rejection.Bad)) is ({ } good, { } bad) ? NodeItems.Reversible(good, bad) : null;
 }
 
 /// <summary>
 /// Decides whether Deploy may update the nodes after a rollback, so that the faulty change is not deployed again. Performs no I/O.
 /// </summary>
-/// <param name="Holds">True if updates are blocked. Reverting or correcting any one of the rolled-back changes in the checkout lifts the
-/// block.</param>
+/// <param name="Holds">True if updates are blocked, until the checkout corrects one change of each rolled-back deployment.</param>
 /// <param name="Returning">The rolled-back changes that are still in the checkout, and would therefore return to the nodes.</param>
 /// <param name="New">The checkout's other changes to the nodes.</param>
 internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returning, IReadOnlyList<string> New)
@@ -37,40 +44,16 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
 
     public const int ChangesNamed = 10;
 
-    /// <summary>
-    /// A warning that lists the previously rolled-back changes that this deployment applies again. Null if there are none.
-    /// </summary>
-    public string? Warning =>
-        Returning is [] ? null : $"this deployment reapplies changes that were rolled back: {Words.List(Returning, ChangesNamed)}";
-
     public static RollbackVerdict Of(RollbackFacts facts)
     {
-        var (deployed, content, wanted) = facts;
-        var (bad, good) = (deployed.Rejected!, deployed.BeforeRejected ?? deployed.Nodes);
+        var deployed = facts.Deployed;
+        var returning = facts.Returning(deployed.Rejections);
+        var verdict = OfTheLast(facts, returning);
+        return verdict with { Holds = verdict.Holds || deployed.Rejections.SkipLast(1).Any(IsBack) };
 
-        // The individual changes of the rolled-back deployment are unknown, so Quorum cannot recognise a partial fix. Accept only a
-        // complete revert, which can be recognised by the hash of the last good configuration.
-        if (facts is not { Rejected: { } rejected, Before: { } before })
-        {
-            var isReverted = content != bad.Content && (content == good?.Content || facts.Before?.ChangesTo(wanted) is []);
-            return new(!isReverted, [], []);
-        }
-
-        var changes = before.ChangesTo(rejected).FindAll(CanBeRolledBack);
-        var corrected = ThreeWay.Undone(rejected, wanted, [before]).FindAll(CanBeRolledBack);
-        var kept = changes.ExceptBy(corrected.Select(change => change.Item), change => change.Item);
-        var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(facts.RejectedSecrets.Intersect(facts.StoredSecrets)));
-        var others = rejected.ChangesTo(wanted).Where(change => change.To != (facts.Running ?? before)[change.Item]);
-        var verdict = new RollbackVerdict(corrected is [], Lines(kept.Concat(secrets)), Lines(others));
-        if (changes is not []) return verdict;
-
-        // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
-        // secure setting, a different image, or a different Quorum release.
-        if (facts.RejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == facts.RejectedSecrets.Count };
-        if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
-        return bad.Release == QuorumRelease.Own
-            ? verdict with { Returning = [$"the update to Quorum {bad.Release}"] }
-            : verdict with { Holds = false };
+        bool IsBack(Rejection earlier) => facts.ChangesOf(earlier) is [_, ..] changes
+            ? HasNoCorrection(facts, changes, returning)
+            : facts.Content == earlier.Bad.Content && facts.Content != deployed.Nodes?.Content;
     }
 
     /// <summary>
@@ -90,7 +73,55 @@ internal sealed record RollbackVerdict(bool Holds, IReadOnlyList<string> Returni
                 + $"to deploy both the new and the rolled-back changes: {overruling}");
     }
 
-    private static bool CanBeRolledBack(Difference change) => change.Item.Kind != ItemKind.Shape;
+    private static RollbackVerdict OfTheLast(RollbackFacts facts, List<Difference> returning)
+    {
+        var (deployed, content, wanted) = facts;
+        var rejection = deployed.Rejections[^1];
+        var (bad, good) = rejection;
+
+        // The individual changes of the rolled-back deployment are unknown, so Quorum cannot recognise a partial fix. Accept only a
+        // complete revert, which can be recognised by the hash of the last good configuration.
+        if (facts.ChangesOf(rejection) is not { } changes)
+        {
+            var isReverted = content != bad.Content && (content == good?.Content || facts.ManifestOf(good)?.ChangesTo(wanted) is []);
+            return new(!isReverted, [], []);
+        }
+
+        var rejectedSecrets = deployed.RejectedSecrets?.ToList() ?? [];
+        var secrets = Manifest.Empty.ChangesTo(Manifest.OfSecrets(rejectedSecrets.Intersect(facts.StoredSecrets)));
+        var others = NewChanges(facts, rejection).ExceptBy(returning.Select(change => change.Item), change => change.Item);
+        var verdict = new RollbackVerdict(Holds: true, Lines(returning.Concat(secrets)), Lines(others));
+        if (changes is not []) return verdict with { Holds = HasNoCorrection(facts, changes, returning) };
+
+        // The rolled-back deployment changed no ordinary setting, so look for another sign that the fault is fixed: a new value for a
+        // secure setting, a different image, or a different Quorum release.
+        if (rejectedSecrets.Count > 0) return verdict with { Holds = secrets.Count == rejectedSecrets.Count };
+        if (bad.Release == good?.Release) return verdict with { Holds = content == bad.Content };
+        return bad.Release == QuorumRelease.Own
+            ? verdict with { Returning = [$"the update to Quorum {bad.Release}"] }
+            : verdict with { Holds = false };
+    }
+
+    /// <summary>A value that was rejected since the last good deployment is no correction, unless the nodes run it.</summary>
+    private static bool HasNoCorrection(RollbackFacts facts, List<Difference> changes, List<Difference> returning)
+    {
+        var rejected = returning.Select(change => change.Item).ToHashSet();
+        return changes.Exists(change => rejected.Contains(change.Item))
+            && changes.TrueForAll(change => rejected.Contains(change.Item) || facts.Wanted[change.Item] == change.To);
+    }
+
+    private static IEnumerable<Difference> NewChanges(RollbackFacts facts, Rejection rejection)
+    {
+        var rejected = facts.ManifestOf(rejection.Bad)!;
+        var running = facts.ManifestOf(facts.Deployed.Nodes) ?? facts.ManifestOf(rejection.Good)!;
+        var ofTheNodes = NodeItems.Reversible(rejected, facts.Wanted).Where(change => change.To != running[change.Item]);
+
+        // The number of slots and their instance types are compared with ECS instead, because a failed roll may have changed some.
+        var slots = facts.ManifestOf(new() { Manifest = facts.Deployed.Slots }) ?? rejected;
+        var ofTheSlots = NodeItems.OfTheSlots(slots, facts.Wanted)
+            .Where(change => !NodeItems.Is(change.Item, NodeItems.Slots) && !NodeItems.Is(change.Item, NodeItems.InstanceType));
+        return ofTheNodes.Concat(ofTheSlots);
+    }
 
     private static List<string> Lines(IEnumerable<Difference> changes) => [.. changes.Select(change => $"{change}")];
 }

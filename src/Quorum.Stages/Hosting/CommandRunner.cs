@@ -128,7 +128,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         // may reuse it, and every later command would be cancelled too.
         var lockLost = _ownsContext ? Context.Lock.Lost : CancellationToken.None;
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(interrupt, lockLost);
-        var run = new CommandRun(Context, Results, output, stop.Token);
+        var run = new CommandRun(Context, Results, output, stop.Token) { DeploysTheCheckout = Subject.Deployment is not null };
         if (_ownsContext) Context.Say = output.Say;
         if (!_ownsContext || HasOtherTargets || !command.SharesFacts) Context.Facts.Discard();
         Context.Facts.AreShared = command.SharesFacts;
@@ -178,7 +178,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
     private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
-        if (command.HoldsLock && _hold is null) await TakeLockAsync(run.Progress, interrupt);
+        if (command.HoldsLock && _hold is null) await TakeLockAsync(command, run, interrupt);
         if (command.Effect == Effect.StopsLocalCloud && _ownsContext) await RequireFreeLockAsync(interrupt);
 
         var work = await _record.OpenAsync(command, run);
@@ -229,13 +229,15 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
     }
 
-    private async Task TakeLockAsync(IProgress<StageProgress> progress, CancellationToken interrupt)
+    private async Task TakeLockAsync(Command command, CommandRun run, CancellationToken interrupt)
     {
         if (_ownsContext && Results.Settings is null) await Context.CheckLocalCloudAsync(interrupt);
-        await Context.CheckAccountAsync(progress, interrupt);
+        await Context.CheckAccountAsync(run.Progress, interrupt);
+        await command.AskAsync(run);
         _hold = await Context.Lock.HoldAsync(interrupt);
+        Context.Deployed.Leave();
         (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
-        await new BootstrapFlagRepair(Context, progress).TryReadBackAsync(interrupt);
+        await new BootstrapFlagRepair(Context, run.Progress).TryReadBackAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.
         Results.Found = null;

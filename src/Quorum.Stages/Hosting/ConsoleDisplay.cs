@@ -18,6 +18,8 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsEverything { get; init; }
 
+    public Keyboard Keyboard { get; init; } = Keyboard.OfThisProcess;
+
     /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];
 
@@ -37,7 +39,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
             var live = new LiveProgress(console, context.Clock, ShowsEverything) { DrawsInPlace = !command.IsView };
             var name = command.RunsUntilInterrupted ? null : command.Name;
             var outcome = await live.ShowAsync(
-                name, progress => work(new ConsoleOutput(progress, console, screen) { IsVerbose = ShowsEverything }));
+                name, progress => work(new ConsoleOutput(progress, console, screen, Keyboard) { IsVerbose = ShowsEverything }));
 
             if (!command.IsView) Show(Stamped(outcome), context);
             return outcome;

@@ -7,11 +7,13 @@ using Spectre.Console;
 namespace Quorum.Hosting;
 
 /// <summary>Writes a command's output to a console. The live progress is cleared before each line is written.</summary>
-internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen) : IOutput
+internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, Keyboard keyboard) : IOutput
 {
     public IAnsiConsole Screen => screen;
 
     public bool IsVerbose { get; init; }
+
+    public bool IsAtATerminal => keyboard.IsAtATerminal;
 
     public void Report(StageProgress value) => progress.Report(value);
 
@@ -30,15 +32,6 @@ internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console,
     public string? Ask(string question)
     {
         progress.Clear();
-        return AskAtTheKeyboard(question);
-    }
-
-    /// <summary>Prompts the user and returns the reply, or null if standard input is redirected.</summary>
-    public static string? AskAtTheKeyboard(string question)
-    {
-        if (Console.IsInputRedirected) return null;
-
-        Console.Write(question);
-        return Console.ReadLine();
+        return keyboard.Ask(question);
     }
 }

@@ -2,6 +2,7 @@ using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Roll;
 using Quorum.Running;
 using Quorum.Smoke;
@@ -12,6 +13,7 @@ namespace Quorum.Hosting;
 internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
 {
     private const int ChangesReported = 30;
+    private const string Refused = "refused, but its urgent changes were applied";
 
     /// <summary>
     /// Marks the run's history entry as completed, unless a roll follows later in the run. The caller must hold the lock.
@@ -21,8 +23,11 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
         var rollFollows = plan.SkipWhile(each => each.Name != command.Name).Skip(1).Any(each => each is RollServiceCommand);
         if (!command.HoldsLock || rollFollows || run.Context.Deployed.Entry is not { Result: null } entry) return outcome;
 
-        await run.Context.Deployed.AmendAsync(open => open with { Result = HistoryEntry.Completed }, run.Cancellation);
-        return outcome.With($"Deployment {entry.Number}", Words.List(entry.Changes, ChangesReported, none: "no changes"));
+        var isRefused = run.Results.Of<HeldBackException>() is not null;
+        await run.Context.Deployed.CloseAsync(isRefused ? Refused : HistoryEntry.Completed, run.Cancellation);
+        if (!entry.IsListed) return outcome;
+
+        return outcome.With($"Deployment {entry.Number}", Words.List(entry.Lines(), ChangesReported, none: "no changes"));
     }
 
     /// <summary>
@@ -32,13 +37,13 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
     public static async Task FailAsync(Command command, CommandRun run, Exception failure)
     {
         if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
-        if (run.Context.Deployed.Entry is not { } entry || ResultOf(entry, command, failure) is not { } result) return;
+        if (run.Context.Deployed.Entry is not { IsListed: true } entry || ResultOf(entry, command, failure) is not { } result) return;
 
         try
         {
             // Take the cluster's lock to update the history, because a failed smoke test may have run without the lock.
             await using var hold = await run.Context.Lock.HoldAsync(run.Cancellation);
-            await run.Context.Deployed.AmendAsync(open => open with { Result = result }, run.Cancellation);
+            await run.Context.Deployed.CloseAsync(result, run.Cancellation);
         }
         catch (Exception)
         {
@@ -50,7 +55,7 @@ internal sealed class HistoryKeeper(IReadOnlyList<Command> plan)
     {
         _ when entry.IsCompleted && command is SmokeCommand => $"{HistoryEntry.Completed}, but the smoke test failed",
         _ when entry.Result is not null => null,
-        RollEndedException { Report.Outcome: "rolled back" } => HistoryEntry.RolledBack,
+        RollEndedException { IsRolledBack: true } => HistoryEntry.RolledBack,
         RollEndedException { Report.Outcome: var outcome } => $"{outcome} during the roll",
         { InnerException: OutOfTimeException } => "stopped early: the job's timeout or the credentials' expiry was near",
         _ => $"failed in {command.Name}",

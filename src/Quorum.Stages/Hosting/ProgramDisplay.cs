@@ -19,6 +19,8 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
 
     public bool IsVerbose => true;
 
+    public bool IsAtATerminal => false;
+
     public async Task<StageOutcome> ShowAsync(
         Command command, StageContext context, Func<IOutput, Task<StageOutcome>> work, CancellationToken interrupt)
     {
@@ -33,5 +35,5 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
 
     public void Print(string line) => OnData(line);
 
-    public string? Ask(string question) => ConsoleOutput.AskAtTheKeyboard(question);
+    public string? Ask(string question) => Keyboard.OfThisProcess.Ask(question);
 }

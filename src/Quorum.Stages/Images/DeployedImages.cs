@@ -105,10 +105,9 @@ public sealed class DeployedImages(IAmazonECS ecs, IAmazonSimpleSystemsManagemen
     /// <returns>Null when the history cannot be read.</returns>
     private async Task<IEnumerable<string>?> OfRollbackPointAsync(CancellationToken cancellation)
     {
-        var records = new RecordStore(ssm, settings.ParameterPath);
-        var deployed = RecordStore.Parse<Deployed>(await records.ReadAsync(RecordName.Deployed, cancellation), HistoryStore.Format);
-        var history = await new HistoryStore(records).ReadAsync(deployed?.History, cancellation);
-        return history.Damage is null ? history.RollbackPoint?.Revisions.Values ?? [] : null;
+        var stored = await new DeploymentRecords(new(ssm, settings.ParameterPath)).ReadAsync(cancellation);
+        var (deployed, history) = stored.Record;
+        return history.Damage is null ? deployed.LastChange?.Revisions?.Values ?? [] : null;
     }
 
     private async Task<IEnumerable<string>> RecordedAsync(List<Service> services, CancellationToken cancellation)

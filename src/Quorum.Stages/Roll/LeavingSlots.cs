@@ -104,7 +104,9 @@ internal sealed class LeavingSlots(StageContext context)
         if (infra.KeptVolumes.Count == 0) return Remedy.None;
 
         var volumes = infra.KeptVolumes.Select(slot => DriftGuard.VolumeOf(slot.Name));
-        var command = Advice.Again.With("--allow", string.Join('+', volumes));
+
+        // Do not repeat this run's command, because its other consents have served their purpose.
+        var command = (Advice.Deploy with { OfThisCheckout = true }).With("--allow", string.Join('+', volumes));
         return $"the volumes of removed slots are kept and billed; to delete them: {command}";
     }
 

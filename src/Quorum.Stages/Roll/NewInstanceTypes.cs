@@ -71,9 +71,16 @@ internal sealed class NewInstanceTypes(StageContext context, ProvisionedCluster 
     {
         var next = slots.ToDictionary(slot => slot.Name, slot => slot.InstanceType);
         var goal = await cluster.Site.GoalAsync(image, context.Settings.ElasticsearchVersion, register: true, cancellation, types: next);
+        return DeclaredAttributes.Add(await OnNewInstancesAsync(goal, slots, cancellation), context.Settings);
+    }
+
+    /// <summary>Returns the goal with a new instance for each of the given slots.</summary>
+    public async Task<Goal> OnNewInstancesAsync(Goal goal, IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
+    {
+        var names = slots.Select(slot => slot.Name).ToHashSet();
         var templates = await AwsFailures.Explain(Unread, Permissions, () => cluster.Site.Instances.TemplatesAsync(cancellation));
-        var moved = goal.Slots.Select(slot => next.ContainsKey(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
-        return DeclaredAttributes.Add(new(goal.ClusterName, moved), context.Settings);
+        var moved = goal.Slots.Select(slot => names.Contains(slot.Name) ? slot with { Launch = templates[slot.Name] } : slot);
+        return new(goal.ClusterName, moved);
     }
 
     private Task<ILookup<string, string>> TypesAsync(CancellationToken cancellation) =>

@@ -23,9 +23,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
 {
     private readonly RollProof _proof = new(context, cluster);
 
-    /// <summary>True if the roll is part of a deployment, so that a later <c>Rollback</c> reverts its changes.</summary>
-    public bool IsOfADeployment { get; init; }
-
     /// <param name="stage">The stage name for the outcome.</param>
     /// <exception cref="RollEndedException">The roll was rolled back, halted or superseded.</exception>
     /// <exception cref="StageException">
@@ -107,7 +104,7 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
-        var store = new PointKeepingStore(site.Store, new(cluster), IsOfADeployment);
+        var store = new PointKeepingStore(site.Store, new(cluster));
         return new(ecs, elasticsearch, store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = async (next, cancelled) =>

@@ -26,10 +26,6 @@ internal sealed class SpotRoll(CommandRun run, ProvisionedCluster cluster)
         if (onSpot is []) return new(outcome, rolled);
 
         var movable = await new NewInstanceTypes(run.Context, cluster).KeepingTheirTypeAsync(onSpot ?? [], run.Cancellation);
-        if (movable.Count < onSpot?.Count)
-            outcome = outcome.Advising(
-                "a slot stays on Spot, because the profile also changes its instance type, and an earlier Rollback still blocks "
-                    + "such changes; to move the slot to On-Demand, set its previous instance type in the profile and deploy");
         if (movable.Count > 0)
         {
             (var moved, rolled) = await RunAsync(outcome.Stage, movable);

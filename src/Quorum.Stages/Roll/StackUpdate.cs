@@ -40,6 +40,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         {
             var result = await UpdateAsync();
             if (result.Changes.Count > 0) await context.Aws.Changes.AnnounceAsync(Change.Lasts);
+            await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
             var outcome = held.Warn(result.Outcome);
             if (await new SlotNames(context, progress, cancellation).WriteMissingAsync() is { } warning)
@@ -136,7 +137,10 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
         // Record this command as in progress, so that an interruption can be detected. Quorum's AWS clients do that automatically before
         // their first write, but Pulumi does not use those clients.
         await context.Aws.Changes.AnnounceAsync(Change.Prepares);
-        if (IsPartOfDeployment) await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: false, cancellation);
+        if (IsPartOfDeployment) await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, cancellation);
+
+        var volumes = plan.Where(step => step is { Operation: OperationType.Delete or OperationType.Replace, Type: AwsTypes.Volume });
+        await context.Journal.BeginVolumesAsync(volumes.Select(step => step.Name), "deleted", cancellation);
         await RetagAsync(plan, cancellation);
 
         var service = new KibanaService(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);

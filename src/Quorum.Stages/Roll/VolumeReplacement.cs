@@ -1,5 +1,6 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Slots;
 using Quorum.Foundation;
 using Quorum.Pipeline;
@@ -35,11 +36,13 @@ internal sealed class VolumeReplacement(CommandRun run, ProvisionedCluster clust
 
         await RequireSafeAsync();
         await run.Work.RecordGoalAsync(string.Join('+', volumes));
+        await run.Context.Journal.BeginVolumesAsync(volumes, $"removed from {Slot}", run.Cancellation);
         await ForgetItsNodeAsync();
         await TerminateInstanceAsync();
 
         var replaced = new ReplacedVolumes(() => run.Context.Aws.Ec2, run.Settings);
         foreach (var volume in volumes) await replaced.MarkAsync(volume, Slot, run.Cancellation);
+        await run.Context.Deployed.FinishAsync(StepKind.Volumes, run.Cancellation);
 
         var summary = $"removed {Words.List(volumes)} from {Slot}; the volume is kept with the tag {ReplacedVolumes.Tag}";
         return StageOutcome.Changed(stage, summary).Advising(next)

@@ -1,7 +1,9 @@
 using Quorum.Clients.Aws;
 using Quorum.Cluster;
+using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Pipeline;
+using Quorum.Provisioning;
 using Quorum.Rollout;
 using Quorum.Running;
 using Quorum.Secrets;
@@ -129,8 +131,10 @@ internal sealed record WipeSlotCommand(string? SlotToWipe, bool NewVolume = fals
         var goal = new WipeDecision(present, slot).GoalOf(seen, record);
 
         var instance = seen.Ecs.Slots[slot].ReadyInstance!;
+        await run.Context.Journal.BeginVolumesAsync([DriftGuard.VolumeOf(SlotToWipe!)], "emptied", run.Cancellation);
         await wipe.RunAsync(present.ClusterName, SlotToWipe!, instance, SlotIn(goal).Target!, run.Cancellation);
         await run.Work.RecordGoalAsync(Emptied);
+        await run.Context.Deployed.FinishAsync(StepKind.Volumes, run.Cancellation);
         run.Progress.Report(new(SlotToWipe!, "emptied"));
         return goal;
     }

@@ -69,7 +69,7 @@ internal abstract record Command
     /// command was neither interrupted nor disconnected.
     /// </summary>
     public virtual Task<bool> LeavesWorkAsync(CommandRun run, Exception failure) =>
-        Task.FromResult(failure is not RollEndedException { Report.Outcome: "rolled back" });
+        Task.FromResult(failure is not RollEndedException { IsRolledBack: true });
 
     /// <summary>Returns true if this command still runs after an earlier command of the same run has failed.</summary>
     public virtual bool RunsAfter(Exception failure) => false;
@@ -79,6 +79,9 @@ internal abstract record Command
     public virtual void Check()
     {
     }
+
+    /// <summary>Asks the user any question before the lock is taken, so that an unanswered question blocks no other run.</summary>
+    public virtual Task AskAsync(CommandRun run) => Task.CompletedTask;
 
     /// <summary>Reports what the command would change, without changing anything. Used for <c>--dry-run</c>.</summary>
     public abstract Task<StageOutcome> PreviewAsync(CommandRun run);

@@ -14,5 +14,8 @@ internal sealed record CommandRun(
     /// <summary>The command's entry in the list of unfinished commands that Quorum keeps in SSM.</summary>
     public Work Work { get; init; } = Work.None;
 
+    /// <summary>True if this command, or another command of the same run, is a stage of Deploy.</summary>
+    public bool DeploysTheCheckout { get; init; }
+
     public IProgress<StageProgress> Progress => Output;
 }

@@ -12,6 +12,9 @@ internal interface IOutput : IProgress<StageProgress>
     /// <summary>Whether the reader wants all details, as with <c>--verbosity verbose</c>.</summary>
     bool IsVerbose { get; }
 
+    /// <summary>Whether a person is watching: both the input and the output are a terminal.</summary>
+    bool IsAtATerminal { get; }
+
     /// <summary>Shows a message to the user immediately, separate from the command's data output.</summary>
     void Say(string line);
 

@@ -91,7 +91,7 @@ internal sealed partial record KeystoreCommand(
             return StageOutcome.Unchanged(Name, wanted is null ? $"{Entry} is not stored" : $"{Entry} has this value already");
 
         var summary = wanted is null ? await RemoveAsync() : await StoreAsync(wanted);
-        if (isRejected) await run.Context.Deployed.ChangeAsync(now => now.WithSecretStoredAgain(KeystoreSetting!), run.Cancellation);
+        if (isRejected) await run.Context.Journal.AcceptSecretAsync(KeystoreSetting!, run.Cancellation);
 
         var outcome = StageOutcome.Changed(Name, summary, ("Parameter", parameter));
         var twin = TwinOf(parameter);
@@ -133,8 +133,8 @@ internal sealed partial record KeystoreCommand(
     /// <summary>Returns true if the setting is withheld from the nodes because its deployment was rolled back.</summary>
     private async Task<bool> IsRejectedAsync(CommandRun run)
     {
-        var history = (await run.Context.Deployed.ReadRecordAsync(run.Cancellation)).History;
-        return Kind == ImageKind.Elasticsearch && history.RejectedSecrets?.GetValueOrDefault(KeystoreSetting!) > 0;
+        var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
+        return Kind == ImageKind.Elasticsearch && deployed.RejectedSecrets?.GetValueOrDefault(KeystoreSetting!) > 0;
     }
 
     /// <summary>Returns the secret_key parameter for an S3 client's access_key and vice versa, or null for other settings.</summary>

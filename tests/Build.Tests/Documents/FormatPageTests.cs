@@ -22,8 +22,8 @@ public sealed class FormatPageTests
 
     private static readonly Dictionary<string, JsonTypeInfo> JsonRecords = new()
     {
-        ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(Deployed)),
-        ["roll/history"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(DeploymentHistory)),
+        ["roll/deployed"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(LegacyRecord)),
+        ["roll/history"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(StoredHistory)),
         ["roll/lock"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.LockText)),
         ["roll/record"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(RollRecordText.Wire)),
         ["roll/under-way"] = JsonSerializerOptions.Web.GetTypeInfo(typeof(WorkRecord)),

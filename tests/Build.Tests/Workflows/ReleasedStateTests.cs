@@ -119,6 +119,32 @@ public sealed class ReleasedStateTests
         Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
     }
 
+    [Theory]
+    [InlineData("settled.tgz")]
+    [InlineData("rolled-back.tgz")]
+    [Trait(Tier.Name, Tier.Scheduled)]
+    public async Task Rollback_OnTheHistoryOfRelease140_UndoesItsLastDeploymentUntilThatIsReverted(string state)
+    {
+        const string buffer = "indices.memory.index_buffer_size", queue = "thread_pool.write.queue_size";
+        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        var build = await OpenAsync(lab, "30a59eb7", state);
+        await build.RunAsync("LocalUp");
+        await lab.UntilAsync(Lab.IsGreenAndComplete);
+
+        await build.RunAsync("Rollback");
+        await build.RunAsync("Deploy");
+
+        var settings = await lab.SendAsync("GET", "/_nodes/settings?flat_settings=true");
+        Assert.DoesNotContain(buffer, settings);
+        Assert.Contains(queue, settings);
+        Assert.Matches(@"(?s)rollback of deployment 3.*\n3 .*\n2 .*\n1 .*were rolled back", (await lab.MustAsync("History")).Output);
+
+        lab.Unconfigure(buffer);
+        await build.RunAsync("Deploy");
+        Assert.DoesNotContain("were rolled back", (await lab.MustAsync("History")).Output);
+        Assert.Equal(Books, await (await lab.ClientAsync()).CountAsync(Index, default));
+    }
+
     /// <param name="ownCode">Code to append to the team's <c>Build.cs</c>.</param>
     /// <returns>The team's build, in a checkout that contains the release's saved state.</returns>
     internal static async Task<CompiledBuild> OpenAsync(Lab lab, string release, string state, string ownCode = "")

@@ -83,12 +83,15 @@ public sealed class DeployTests : LabScenario
     public async Task WrongDeploy_IsRolledBackToWhatRanBefore()
     {
         var page = new Page("docs/runbooks/wrong-deploy.md");
-        page.Take("./build.sh Status --profile prod");
         var good = File.ReadAllText(Lab.ConfigPath);
         var before = await DigestAsync();
         Lab.ConfigureRecovery("52mb");
         await Lab.DeployAsync();
         Assert.NotEqual(before, await DigestAsync());
+
+        var dryRun = await Lab.MustAsync(page.Take("./build.sh Rollback --dry-run --profile prod"));
+        var history = await Lab.MustAsync(page.Take("./build.sh History --profile prod"));
+        Assert.All([dryRun, history], run => Assert.Contains("indices.recovery.max_bytes_per_sec (added)", run.Output));
 
         await Lab.RollbackAsync(Lab.By(page.Take("./build.sh Rollback --profile prod")));
 

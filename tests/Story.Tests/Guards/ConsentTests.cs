@@ -51,7 +51,7 @@ public sealed class ConsentTests : LabScenario
     public void Rollback_InEffect_YieldsOnlyToARevertOrTypedConsent()
     {
         Lab.PutOption("allow", "rolled-back");
-        var deployed = new Deployed { Nodes = new("good"), Rejected = new("bad") };
+        var deployed = new Deployed { Nodes = new("good"), Rejections = [new(new("bad"), new("good"))] };
 
         Assert.True(IsHeld("bad", Lab.Settings));
         Assert.False(IsHeld("good", Lab.Settings));
@@ -88,7 +88,7 @@ public sealed class ConsentTests : LabScenario
         var older = Lab.Commit("Begin");
         Lab.Commit("Continue");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, Lab.Cancellation);
+        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, Lab.Cancellation);
         Lab.SwitchTo(older);
         var withAccess = Lab.Settings.WithInfraOptions("bastion=true;bastionSshCidr=203.0.113.0/24");
 

@@ -41,16 +41,20 @@ public sealed class RollbackGuardTests : LabScenario
     [Fact]
     public async Task Rollback_InEffect_RefusesOneLeavingSlotAndOneNewSlot()
     {
+        Lab.ConfigureRecovery("70mb");
+        await Lab.MustAsync("Deploy");
+        await Lab.MustAsync("Rollback");
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var infra = (await context.ReadClusterAsync(Lab.Cancellation)).Infra;
-        var command = new HeldRollCommand(new(new(new() { Rejected = new("bad") }, new()), context.Wanted, Manifest.Empty, "bad", null));
+        var slots = PlannedNode.Of(Lab.Settings.Infra.Slots).ToList();
 
-        foreach (var slot in new[] { infra.Slots[2] with { Leaving = true }, infra.Slots[2] with { Name = "es-c2" } })
+        Assert.Contains("new: slots es-c1 (removed)", await RefusalAsync([.. slots.Take(2)]));
+        Assert.Contains("new: slots es-c2 (started)", await RefusalAsync([.. slots, slots[2] with { Slot = "es-c2" }]));
+
+        async Task<string> RefusalAsync(IReadOnlyList<PlannedNode> wanted)
         {
-            var cluster = new ProvisionedCluster(context, infra with { Slots = [.. infra.Slots.Take(2), slot] });
-            var refusal = await Assert.ThrowsAsync<HeldBackException>(() => command.RunOnAsync(context, cluster));
-
-            Assert.Contains("No slot was added or removed", refusal.Message);
+            var command = new HeldRollCommand(await NextDeployment.ReadAsync(context, "any-tag", wanted, Lab.Cancellation));
+            var cluster = await context.ReadClusterAsync(Lab.Cancellation);
+            return (await Assert.ThrowsAsync<HeldBackException>(() => command.RunOnAsync(context, cluster))).Message;
         }
     }
 

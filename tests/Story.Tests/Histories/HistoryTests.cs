@@ -33,7 +33,8 @@ public sealed class HistoryTests : LabScenario
         var history = (await Lab.RunAsAsync("nightly", "History")).Output;
 
         Assert.Matches(
-            $@"(?m)^5 .* {commit[..8]} with uncommitted changes  failed, and its slots were rolled back\s+no.such.setting \(added\)",
+            $@"(?m)^5 .* {commit[..8]} with uncommitted changes  failed, and its slots were rolled back\s+"
+                + @"not applied: no.such.setting \(added\)",
             history);
         Assert.Matches($@"(?m)^4 +\d+-.* UTC  {Environment.UserName}  {commit[..8]}  completed\s+{change}", history);
     }
@@ -91,10 +92,13 @@ public sealed class HistoryTests : LabScenario
         }
 
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        var (deployed, history) = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
-        Assert.InRange(deployed.History!.Chunks, 2, 10);
-        Assert.Equal(Enumerable.Range(6, 20), history.Deployments.Select(entry => entry.Number));
-        Assert.Equal(60, history.RollbackPoint!.Revisions.Count);
+        var stored = await new DeploymentRecords(context.Records).ReadAsync(Lab.Cancellation);
+        var (deployed, history) = stored.Record;
+        Assert.InRange(stored.Fields.History!.Chunks, 2, 10);
+
+        // Deployment 3 stays, because it is the last one that deployed the stack and cluster/.
+        Assert.Equal([3, .. Enumerable.Range(6, 20)], history.Deployments.Select(entry => entry.Number));
+        Assert.Equal(60, deployed.LastChange!.Revisions!.Count);
         Assert.Equal(1000, history.ManifestOf(deployed.Nodes)!.ToStored().Keys.Count(item => item.Contains("/lists/")));
     }
 
@@ -108,10 +112,8 @@ public sealed class HistoryTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (infra, nodes) = (context.Settings.Infra, context.Wanted.Nodes);
         var revisions = infra.Slots.ToDictionary(slot => slot.Name, slot => infra.Arn("ecs", $"task-definition/{slot.Name}:{number}"));
-        await context.Deployed.ChangeAsync(
-            now => (now with { History = now.History with { RollbackPoint = new($"{number}", revisions) } })
-                .Replacing(now.Deployed.Nodes, nodes)
-                .WithNodes(new($"{number}") { Manifest = nodes.Id }, keepsRollback: false),
-            Lab.Cancellation);
+        var now = await context.Deployed.ReadRecordAsync(Lab.Cancellation);
+        var step = PartJournal.StepTo(now, StepKind.Nodes, new($"{number}") { Manifest = context.Deployed.Keep(nodes) }, nodes);
+        await context.Deployed.RecordAsync(step with { State = StepState.Applied, Point = new($"{number}", revisions) }, Lab.Cancellation);
     }
 }

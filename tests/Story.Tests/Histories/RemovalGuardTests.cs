@@ -143,8 +143,8 @@ public sealed class RemovalGuardTests : LabScenario
     private async Task NoteAsync()
     {
         using var context = new StageContext(Lab.Settings, Lab.Clock);
-        await context.Deployed.NoteStackAsync(context.Wanted.Stack, isDone: true, Lab.Cancellation);
-        await context.Deployed.NoteDefinitionsAsync("its content", context.Wanted.Definitions, Lab.Cancellation);
+        await context.Journal.BeginStackAsync(context.Wanted.Stack, context.Wanted.Slots, Lab.Cancellation);
+        await context.Journal.BeginDefinitionsAsync("its content", context.Wanted.Definitions, Lab.Cancellation);
     }
 
     private Task<string[]> InfraLostAsync() => RefusedAsync(context => GuardTheStackAsync(context, confirm: null));

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
 using Quorum.Infra;
@@ -5,34 +6,9 @@ using Quorum.Settings;
 
 namespace Quorum.Cluster.Deployments;
 
-/// <summary>The deployed state of one part of a cluster, such as its stack or its nodes.</summary>
-/// <param name="Content">A hash of the part's configuration. Null if a release before 1.3.0 deployed the part.</param>
-/// <param name="From">The source commit in the format of <see cref="DeployedCommit"/>. Null until the part is deployed from a git
-/// checkout.</param>
-/// <param name="Release">The Quorum release that deployed the part.</param>
-internal sealed record DeployedPart(string? Content = null, string? From = null, string? Release = null)
-{
-    [JsonIgnore]
-    public DeployedCommit? Commit => DeployedCommit.Parse(From);
-
-    /// <summary>
-    /// The id under which the deployment history stores the list of deployed settings and files. Quorum releases before 1.4.0 did not
-    /// record it.
-    /// </summary>
-    public string? Manifest { get; init; }
-
-    /// <summary>The id of the roll that deployed this configuration. Set only for the nodes.</summary>
-    public string? Roll { get; init; }
-
-    /// <summary>
-    /// The hash of the infrastructure settings that the profile had when the nodes were deployed. Only the nodes' record has it.
-    /// </summary>
-    public string? OnStack { get; init; }
-}
-
 /// <summary>
-/// The deployed state of a cluster's stack, nodes, <c>cluster/</c> folder and Kibana. They are tracked separately, because a run may change
-/// only some of them, for example when a roll halts.
+/// What is deployed, what Rollback would undo, and what is rejected. <see cref="Replay"/> derives it from the list of deployments. The
+/// stack, the nodes, <c>cluster/</c> and Kibana are tracked separately, because a run may change only some of them.
 /// </summary>
 internal sealed record Deployed
 {
@@ -48,62 +24,97 @@ internal sealed record Deployed
     /// <summary>The files of Kibana's image.</summary>
     public DeployedPart? Kibana { get; init; }
 
-    /// <summary>
-    /// Records the commit that the logins were deployed from. Deploy applies logins before the rest of <c>cluster/</c>, and clears this
-    /// record when it applies the rest.
-    /// </summary>
+    /// <summary>The source of the logins, if a deployment has applied them but not the rest of <c>cluster/</c>.</summary>
     public DeployedPart? Logins { get; init; }
-
-    /// <summary>The node configuration before its last change.</summary>
-    public DeployedPart? FormerNodes { get; init; }
 
     /// <summary>The node configuration of a deployment that started but has not finished.</summary>
     public DeployedPart? Tried { get; init; }
 
-    /// <summary>The node configuration that a user reverted with <c>Rollback</c>. It is deployed again only on explicit request.</summary>
-    public DeployedPart? Rejected { get; init; }
+    /// <summary>The id of the manifest that has the slots' number, roles and instance types. A rollback does not change these.</summary>
+    public string? Slots { get; init; }
 
-    /// <summary>
-    /// The node configuration that <c>Rollback</c> restored. Quorum compares it with the configuration that <c>Rollback</c> replaced, to
-    /// find out which changes were rolled back.
-    /// </summary>
-    public DeployedPart? BeforeRejected { get; init; }
+    /// <summary>For each part whose last change is only possibly applied, the id of its manifest before that change.</summary>
+    public ImmutableSortedDictionary<StepKind, string> Unconfirmed { get; init; } = ImmutableSortedDictionary<StepKind, string>.Empty;
 
-    /// <summary>True while a rollback has started but not finished.</summary>
-    public bool IsRollingBack { get; init; }
+    /// <summary>The value of <see cref="OtherManifests"/> after the deployment that the nodes run. Empty if it is unknown.</summary>
+    public IReadOnlyList<string> Baseline { get; init; } = [];
+
+    /// <summary>The last deployment that changed the nodes, which is what Rollback undoes.</summary>
+    public NodeChange? LastChange { get; init; }
+
+    /// <summary>What users have rolled back since the last good deployment, oldest first.</summary>
+    public IReadOnlyList<Rejection> Rejections { get; init; } = [];
+
+    /// <summary>The versions of the secure settings that a rollback removed from the nodes. Null if they are unknown.</summary>
+    public IReadOnlyDictionary<string, long>? RejectedSecrets { get; init; }
+
+    /// <summary>The versions of secure settings that Rollback has advised replacing, and therefore never advises restoring.</summary>
+    public IReadOnlyDictionary<string, long> SuspectSecrets { get; init; } = ImmutableDictionary<string, long>.Empty;
 
     /// <summary>The versions of Elasticsearch that wrote the volumes which <c>Destroy</c> has kept.</summary>
     public string[]? KeptVersions { get; init; }
 
-    /// <summary>
-    /// Hashes of the current and the previous value of the SSM parameter <c>roll/deployed-commit</c>. Older Quorum releases update that
-    /// parameter but not these hashes, so a mismatch shows that an older release has deployed.
-    /// </summary>
-    public string[]? Mirrored { get; init; }
-
-    public HistoryPointer? History { get; init; }
-
+    /// <summary>True if the stored record is damaged, and only the deployed commit is known.</summary>
     [JsonIgnore]
     public bool IsDamaged { get; init; }
 
-    /// <summary>The ids of the manifests (lists of deployed settings and files) that this record refers to.</summary>
+    /// <summary>The node configuration that was last rolled back, or null if no rollback is in effect.</summary>
     [JsonIgnore]
-    public IEnumerable<string> Manifests => ManifestsOf(Stack, Nodes, Definitions, Kibana, FormerNodes, Tried, Rejected, BeforeRejected);
+    public DeployedPart? Rejected => Rejections is [.., var last] ? last.Bad : null;
+
+    [JsonIgnore]
+    public bool IsRollingBack => Rejected is not null && LastChange?.State == NodeChangeState.RollingBack;
+
+    /// <summary>True if an unfinished deployment may have given its configuration to some of the nodes.</summary>
+    [JsonIgnore]
+    public bool IsPartlyRolled => LastChange is { State: NodeChangeState.Partial, Attempts: not [] };
+
+    /// <summary>The ids of the manifests of the parts that Rollback leaves alone: the stack, <c>cluster/</c> and Kibana.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<string> OtherManifests =>
+        [.. new[] { StepKind.Stack, StepKind.Definitions, StepKind.Kibana }.Select(ManifestOf).OfType<string>()];
 
     /// <summary>A message that describes the rollback in effect, or null if there is none.</summary>
     [JsonIgnore]
-    public string? StandingRollback => Rejected switch
+    public string? StandingRollback
     {
-        null => null,
-        _ when IsRollingBack => "a rollback of the nodes has begun, and is not finished",
-        { Commit: { } from } =>
-            $"the nodes were rolled back from commit {from.Commit}, "
-                + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git",
-        _ => "the nodes were rolled back, "
-            + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git",
+        get
+        {
+            if (Rejected is null) return null;
+            if (IsRollingBack) return "a rollback of the nodes has begun, and is not finished";
+
+            var commits = Rejections.Reverse().Select(each => each.Bad.Commit?.Commit.ToString()).OfType<string>().Distinct().ToList();
+            return commits switch
+            {
+                [] => "the nodes were rolled back",
+                [var only] => $"the nodes were rolled back from commit {only}",
+                _ => $"the nodes were rolled back from commits {Words.List(commits)}",
+            };
+        }
+    }
+
+    /// <summary>Returns the id of the manifest that a step of this kind would replace.</summary>
+    public string? ManifestOf(StepKind kind) => kind switch
+    {
+        StepKind.Stack => Stack?.Manifest,
+        StepKind.Slots => Slots,
+        StepKind.Nodes => Nodes?.Manifest,
+        StepKind.Definitions => Logins?.Manifest ?? Definitions?.Manifest,
+        StepKind.Kibana => Kibana?.Manifest,
+        _ => null,
     };
 
-    public static IEnumerable<string> ManifestsOf(params DeployedPart?[] parts) => parts.Select(part => part?.Manifest).OfType<string>();
+    /// <summary>Returns what a Rollback would reject now, or null if it would reject nothing new.</summary>
+    /// <param name="removesSecrets">True if the rollback removes secure settings from the nodes.</param>
+    public Rejection? NextRejection(bool removesSecrets)
+    {
+        if (LastChange is not { Attempts: [.., var last] } change)
+            return removesSecrets && Rejected is null && Nodes is not null ? new(Nodes, Nodes) : null;
+
+        // Later commits may have been deployed without a change to the nodes. The commit to blame is the one that changed them.
+        var bad = change.State == NodeChangeState.Finished ? (Nodes ?? last) with { From = last.From } : last;
+        return new(bad, change.Before) { EarlierAttempts = [.. change.Attempts.SkipLast(1)] };
+    }
 
     /// <exception cref="StageException">A newer Quorum release deployed the cluster, and the user has not allowed an older
     /// release.</exception>

@@ -14,6 +14,8 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     /// <summary>The label of the output line that shows the deployed commit.</summary>
     public const string Fact = "deployed";
 
+    private const int ChangesNamed = 10;
+
     /// <summary>The commits to deploy in order to repair the cluster without introducing new changes.</summary>
     public DeployedCheckout? RepairCheckout { get; private init; }
 
@@ -23,16 +25,18 @@ internal sealed record DeployedStatus(string? Commit, string Text)
     /// <returns>Null if SSM records neither a deployed commit nor a rollback, or if SSM cannot be read.</returns>
     public static async Task<DeployedStatus?> ReadAsync(StageContext context, CancellationToken cancellation)
     {
-        var deployed = await context.ReadDeployedOrEmptyAsync(cancellation);
-        if (deployed is { Stack.Commit: null, Rejected: null }) return null;
+        var record = await context.ReadRecordOrEmptyAsync(cancellation);
+        if (record.Deployed is { Stack.Commit: null, Rejected: null }) return null;
 
         // A read failure is ignored here, because the command will hit the same failure and report it.
         var works = await AwsFailures.OrElse(_ => null, () => context.UnderWay.ReadAsync(cancellation));
-        return Of(deployed, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
+        return Of(record, works ?? [], context.Settings.Root, MainBranch.Of(context.Settings));
     }
 
-    public static DeployedStatus? Of(Deployed deployed, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
+    private static DeployedStatus? Of(DeploymentRecord record, IReadOnlyList<WorkRecord> works, string root, MainBranch main)
     {
+        var deployed = record.Deployed;
+
         // Parsing validates the commit id, so that text from a damaged record never appears in a suggested command.
         var unfinished = DeployedCommit.Parse(works.FirstOrDefault(IsDeployment)?.Commit);
         var stack = deployed.Stack?.Commit;
@@ -53,6 +57,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
         var commits = new AdvisedCommits(deployed, root, main);
         var repairCheckout = unfinished is null ? commits.ToRepeat(part!) : commits.ToFinish(unfinished);
         if (repairCheckout.KeepsTheStack && stack!.Id != nodes.Id) facts.Add($"the stack is at commit {stack.Commit}");
+        if (unfinished is null) facts.AddRange(ChangesBeyond(nodes, record));
         if (rollback is not null) facts.Add(rollback);
 
         var baseCommit = unfinished ?? part!.Commit!;
@@ -64,6 +69,21 @@ internal sealed record DeployedStatus(string? Commit, string Text)
             ? Distances(checkout, nodes.Id, main.Name)
             : [available is null ? "no branch has that commit" : $"it was squashed or rebased into commit {Checkout.Short(available)}"];
         return new(nodes.Id, string.Join("; ", facts.Concat(distances))) { RepairCheckout = repairCheckout, Rollback = rollback };
+    }
+
+    /// <summary>Names what is in effect although the nodes' commit lacks it, as after a rollback or a failed roll.</summary>
+    private static IEnumerable<string> ChangesBeyond(DeployedCommit nodes, DeploymentRecord record)
+    {
+        if (record.Deployed.IsPartlyRolled && record.Deployed.LastChange!.Attempts[^1].Commit is { } attempt)
+            yield return $"some slots may have the configuration of commit {attempt.Commit}";
+
+        var changes = record.OtherChangesSince(record.Deployed.Baseline);
+        var mayDiffer = changes?.Exists(change => change.Item.Kind == ItemKind.Definition) ?? true;
+        if (mayDiffer && record.Deployed.Definitions?.Commit is { } definitions && definitions.Id != nodes.Id)
+            yield return $"cluster/ is at commit {definitions.Commit}";
+
+        if (changes is [_, ..])
+            yield return $"changed since {nodes.Commit}: {Words.List(changes.Select(change => $"{change}"), ChangesNamed)}";
     }
 
     private static bool IsDeployment(WorkRecord work) => Advice.To(work.Command).Deploys;

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>The kind of a deployed item. The member names are stored in the deployment history, so they must not change.</summary>
@@ -29,14 +31,15 @@ internal enum ItemKind
 internal readonly record struct Item(ItemKind Kind, string Name)
 {
     /// <summary>
-    /// True for a value that Quorum calculates from the profile's settings, such as the heap size. A deployment's list of changes omits
-    /// such values, because it already shows the setting that changed.
+    /// True for a value that Quorum calculates from the profile's settings, such as the heap size. A plan omits such values, because it
+    /// already shows the setting. History lists them, because a failed run may apply the setting to the stack but not to the slots.
     /// </summary>
+    [JsonIgnore]
     public bool IsDerived => Kind is ItemKind.Task or ItemKind.Shape;
 }
 
 /// <summary>An item with its old and new value. A null value means that the item is absent.</summary>
-internal sealed record Difference(Item Item, string? From, string? To)
+internal sealed record Difference(Item Item, string? From = null, string? To = null)
 {
     private bool IsHashed => new[] { From, To }.Any(value => value?.StartsWith(Manifest.HashMark) == true);
 
@@ -46,6 +49,8 @@ internal sealed record Difference(Item Item, string? From, string? To)
         (_, null) => "removed",
         _ => "changed",
     };
+
+    public Difference Reversed() => new(Item, To, From);
 
     public override string ToString() => Item.Kind switch
     {

@@ -1,3 +1,4 @@
+using Quorum.Clients.Git;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Running;
@@ -12,17 +13,42 @@ internal static class HistoryExtensions
         public DeployedStore Deployed =>
             context.Part(() => new DeployedStore(context.Records, context.Settings, context.Clock, context.Facts));
 
+        public PartJournal Journal => new(context.Deployed, context.Settings);
+
         /// <summary>Reads the deployed state for a read-only command. Returns an empty record if the state cannot be read.</summary>
-        public async Task<Deployed> ReadDeployedOrEmptyAsync(CancellationToken cancellation)
+        public async Task<Deployed> ReadDeployedOrEmptyAsync(CancellationToken cancellation) =>
+            (await context.ReadRecordOrEmptyAsync(cancellation)).Deployed;
+
+        /// <inheritdoc cref="ReadDeployedOrEmptyAsync"/>
+        public async Task<DeploymentRecord> ReadRecordOrEmptyAsync(CancellationToken cancellation)
         {
+            var empty = new DeploymentRecord(new(), new());
             try
             {
-                return await context.IsLocalCloudDownAsync(cancellation) ? new() : await context.Deployed.ReadAsync(cancellation);
+                return await context.IsLocalCloudDownAsync(cancellation) ? empty : await context.Deployed.ReadRecordAsync(cancellation);
             }
             catch (StageException)
             {
-                return new();
+                return empty;
             }
+        }
+
+        /// <summary>
+        /// If the checkout may lack deployed changes, such as a hotfix, makes each suggested deployment begin with a switch to the deployed
+        /// commit. Following the advice would otherwise undo those changes.
+        /// </summary>
+        public async Task KeepHotfixInAdviceAsync(CancellationToken cancellation)
+        {
+            var checkout = new Checkout(context.Settings.Root);
+            if (Invocation.Current is not { Deployed: null } invocation || checkout.Head() is not { } head) return;
+
+            var deployed = await context.ReadDeployedOrEmptyAsync(cancellation);
+            DeployedPart?[] parts = [deployed.Stack, deployed.Nodes, deployed.Definitions, deployed.Logins];
+            if (parts.Select(part => part?.Commit).OfType<DeployedCommit>().Distinct().All(IsHere)) return;
+
+            invocation.Deployed = (await DeployedStatus.ReadAsync(context, cancellation))?.RepairCheckout;
+
+            bool IsHere(DeployedCommit commit) => commit.EditedIn is null && (commit.Id == head || checkout.Contains(commit.Id));
         }
     }
 

@@ -25,44 +25,72 @@ internal sealed class HistoryStore(RecordStore records)
     /// </summary>
     private const int MostChunks = 2000;
 
-    private (string Hash, DeploymentHistory History)? _known;
+    private static readonly string[] Copies = ["a", "b"];
 
-    public static JsonSerializerOptions Format { get; } =
-        new(JsonFormats.Strict) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
+    private (string Hash, StoredHistory History)? _known;
 
-    public async Task<DeploymentHistory> ReadAsync(HistoryPointer? pointer, CancellationToken cancellation)
+    public static JsonSerializerOptions Format { get; } = new(JsonFormats.Strict)
     {
-        if (pointer is null) return new();
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+        Converters = { new JsonStringEnumConverter() },
+    };
+
+    public static string TextOf<T>(T record) => JsonSerializer.Serialize(record, Format);
+
+    /// <returns>Null if the copy that the pointer names is damaged.</returns>
+    public async Task<StoredHistory?> ReadAsync(HistoryPointer pointer, CancellationToken cancellation)
+    {
         if (_known is { } known && known.Hash == pointer.Hash) return known.History;
 
         var isPlausible = pointer is { Copy: "a" or "b", Chunks: > 0 and <= MostChunks };
-        var text = isPlausible ? string.Concat(await records.ReadAllAsync(ChunksOf(pointer), cancellation)) : "";
-        var history = ShortHash.Of(text) == pointer.Hash ? RecordStore.Parse<DeploymentHistory>(Unpack(text), Format) : null;
-        if (history is null) return new() { Damage = DamageOf($"{RecordName.History}/{pointer.Copy}") };
-
-        _known = (pointer.Hash, history);
+        var text = isPlausible ? string.Concat(await records.ReadAllAsync(ChunksOf(pointer.Copy, pointer.Chunks), cancellation)) : "";
+        var history = ShortHash.Of(text) == pointer.Hash ? Parse(text) : null;
+        if (history is not null) _known = (pointer.Hash, history);
         return history;
     }
 
-    /// <param name="present">Identifies the SSM parameters that hold the current history.</param>
-    public async Task<HistoryPointer> WriteAsync(DeploymentHistory history, HistoryPointer? present, CancellationToken cancellation)
+    /// <summary>Finds the newest copy that can still be read, without a pointer to it.</summary>
+    /// <param name="damaged">The copy to ignore, or null to try both.</param>
+    public async Task<(string Copy, StoredHistory History)?> SalvageAsync(string? damaged, CancellationToken cancellation)
     {
-        var text = Pack(JsonSerializer.Serialize(history, Format));
-        var chunks = text.Chunk(RecordStore.MaxBytes).ToList();
-        var last = history.Deployments is [.., var newest] ? newest.Number : present?.Last ?? 0;
-        var pointer = new HistoryPointer(present?.Copy == "a" ? "b" : "a", chunks.Count, ShortHash.Of(text), last);
-        foreach (var (name, chunk) in ChunksOf(pointer).Zip(chunks)) await records.WriteAsync(name, new string(chunk), cancellation);
+        var readable = new List<(string Copy, StoredHistory History)>();
+        foreach (var copy in Copies.Where(copy => copy != damaged))
+        {
+            if (Parse(await ReadToTheEndAsync(copy, cancellation)) is { } history) readable.Add((copy, history));
+        }
 
-        _known = (pointer.Hash, history with { Damage = null });
+        return readable is [] ? null : readable.MaxBy(each => (each.History.LastNumber(), each.History.Writes));
+    }
+
+    /// <param name="present">Identifies the SSM parameters that hold the current history.</param>
+    public async Task<HistoryPointer> WriteAsync(StoredHistory history, HistoryPointer? present, CancellationToken cancellation)
+    {
+        var text = Pack(TextOf(history));
+        var chunks = text.Chunk(RecordStore.MaxBytes).ToList();
+        var last = Math.Max(history.LastNumber(), present?.Last ?? 0);
+        var pointer = new HistoryPointer(present?.Copy == "a" ? "b" : "a", chunks.Count, ShortHash.Of(text), last);
+        foreach (var (name, chunk) in ChunksOf(pointer.Copy, pointer.Chunks).Zip(chunks))
+            await records.WriteAsync(name, new string(chunk), cancellation);
+
+        _known = (pointer.Hash, history);
         return pointer;
     }
 
-    public string DamageOf(string record) =>
-        $"the record {records.ParameterOf(record)} in SSM is damaged, so the earlier deployments are not known. "
-        + "The next deployment begins a new history";
+    private async Task<string> ReadToTheEndAsync(string copy, CancellationToken cancellation)
+    {
+        var text = new StringBuilder();
+        foreach (var name in ChunksOf(copy, MostChunks))
+        {
+            var chunk = (await records.ReadAllAsync([name], cancellation))[0];
+            text.Append(chunk);
+            if (chunk is not { Length: RecordStore.MaxBytes } || chunk.EndsWith('=')) break;
+        }
 
-    private static IEnumerable<string> ChunksOf(HistoryPointer pointer) =>
-        Enumerable.Range(1, pointer.Chunks).Select(number => $"{RecordName.History}/{pointer.Copy}/{number}");
+        return text.ToString();
+    }
+
+    private static IEnumerable<string> ChunksOf(string copy, int count) =>
+        Enumerable.Range(1, count).Select(number => $"{RecordName.History}/{copy}/{number}");
 
     // Successive deployments record nearly the same data. Brotli's window, unlike gzip's, is large enough to compress the repeats.
     private static string Pack(string json)
@@ -72,10 +100,17 @@ internal sealed class HistoryStore(RecordStore records)
         return Convert.ToBase64String(packed.ToArray());
     }
 
-    private static string Unpack(string text)
+    private static StoredHistory? Parse(string text)
     {
-        using var packed = new MemoryStream(Convert.FromBase64String(text));
-        using var reader = new StreamReader(new BrotliStream(packed, CompressionMode.Decompress));
-        return reader.ReadToEnd();
+        try
+        {
+            using var packed = new MemoryStream(Convert.FromBase64String(text));
+            using var reader = new StreamReader(new BrotliStream(packed, CompressionMode.Decompress));
+            return RecordStore.Parse<StoredHistory>(reader.ReadToEnd(), Format);
+        }
+        catch (Exception damage) when (damage is FormatException or InvalidOperationException or InvalidDataException)
+        {
+            return null;
+        }
     }
 }

@@ -49,6 +49,18 @@ internal sealed class Manifest(IEnumerable<(Item Item, string Value)> items)
            select new Difference(item, this[item], next[item]),
     ];
 
+    public Manifest After(IEnumerable<Difference> changes)
+    {
+        var values = new Dictionary<Item, string>(_values);
+        foreach (var change in changes)
+        {
+            if (change.To is null) values.Remove(change.Item);
+            else values[change.Item] = change.To;
+        }
+
+        return new(values.Select(item => (item.Key, item.Value)));
+    }
+
     /// <summary>Returns one line of text for each change.</summary>
     public IEnumerable<string> Describe(Manifest next) =>
         ChangesTo(next).Where(change => !change.Item.IsDerived).Select(change => $"{change}");

@@ -95,6 +95,14 @@ internal sealed class Revision(TaskDefinition definition)
         return copy;
     }
 
+    /// <summary>Fits the heap, the memory limit and the bandwidth to the slot's declared instance type.</summary>
+    public Revision ResizedFor(SlotSpec slot)
+    {
+        var resized = WithHeapFor(slot.InstanceType).WithMemoryOf(slot.InstanceType);
+        var bandwidth = new SlotBandwidth(slot.InstanceType, slot.VolumeThroughput).Setting ?? "";
+        return Version >= TaskDefinitionSpec.BandwidthFrom ? resized.WithVariable(SlotBandwidth.Variable, bandwidth) : resized;
+    }
+
     public Revision WithLabel(string name, string value)
     {
         var copy = Copy();

@@ -22,7 +22,9 @@ public sealed class TaskDefinitionSpec(QuorumSettings settings, InfraOutputs inf
     /// <summary>Oldest version known to accept <c>http.shutdown_grace_period</c>; 7.17.29 refuses it.</summary>
     private static readonly ElasticsearchVersion GracePeriodFrom = new(8, 16, 0);
 
-    private static readonly ElasticsearchVersion ReadinessFrom = new(8, 2, 0), BandwidthFrom = new(8, 1, 0);
+    private static readonly ElasticsearchVersion ReadinessFrom = new(8, 2, 0);
+
+    internal static readonly ElasticsearchVersion BandwidthFrom = new(8, 1, 0);
 
     public const string ContainerName = "elasticsearch";
 

@@ -24,6 +24,8 @@ internal sealed class ClusterDeclarations(StageContext context)
     /// <summary>The values of each definition, with secrets masked. It is null if nothing is declared.</summary>
     public Dictionary<string, string>? Values => _declared.Count == 0 ? null : DeclarationsHistory.ValuesOf(_declared);
 
+    public IReadOnlyList<Change> AppliedBeforeTheRoll => Deployer.AppliedBeforeTheRoll;
+
     private DeclarationsPlanner Planner => new(context.Settings, _declared);
 
     private DeclarationsDeployer Deployer => field ??= new(context, _declared);
@@ -112,7 +114,8 @@ internal sealed class ClusterDeclarations(StageContext context)
 
     /// <inheritdoc cref="DeclarationsDeployer.ApplyLoginsAsync"/>
     public Task ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation) =>
+        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> guard, IProgress<StageProgress> progress,
+        CancellationToken cancellation) =>
         Deployer.ApplyLoginsAsync(cluster, guard, progress, cancellation);
 
     /// <summary>

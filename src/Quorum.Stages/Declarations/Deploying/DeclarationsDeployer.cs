@@ -1,3 +1,4 @@
+using Quorum.Cluster.Deployments;
 using Quorum.Declarations.Simulation;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
@@ -15,6 +16,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     // Changes applied before the roll are kept here, so that they can be reported together with the later changes.
     private readonly List<Change> _beforeTheRoll = [];
     private AccountKeys? _keys;
+
+    public IReadOnlyList<Change> AppliedBeforeTheRoll => _beforeTheRoll;
 
     /// <summary>
     /// Validates the changes from <c>cluster/</c> on the running nodes before the roll. Ignores errors that this deployment may fix.
@@ -59,8 +62,8 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     /// <param name="guard">A check that runs before the first change. It is skipped if there are no changes.</param>
     /// <param name="isChosen">A filter for the changes, or null to include all.</param>
     public async Task<IReadOnlyList<Change>> ApplyLoginsAsync(
-        ProvisionedCluster cluster, Func<Task> guard, IProgress<StageProgress> progress, CancellationToken cancellation,
-        Func<Change, bool>? isChosen = null)
+        ProvisionedCluster cluster, Func<IReadOnlyList<Difference>, Task> guard, IProgress<StageProgress> progress,
+        CancellationToken cancellation, Func<Change, bool>? isChosen = null)
     {
         var content = await DeclarationsReader.ReadAsync(cluster, ClusterUse.Deploy, declared, cancellation);
         if (content is null) return [];
@@ -69,10 +72,11 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         var logins = (isChosen is null ? all : all with { Changes = [.. all.Changes.Where(isChosen)] }).OfLogins();
         if (!logins.Acts) return [];
 
-        await guard();
+        await guard([.. logins.Changes.Select(DifferenceOf)]);
         var applier = await ApplierAsync(cluster, cancellation);
         await applier.ApplyAsync(logins, cancellation);
         _beforeTheRoll.AddRange(logins.Changes.Except(applier.NotRemoved));
+        await context.Deployed.FinishAsync(StepKind.Logins, cancellation);
 
         await AlignKeysAsync(cluster, StageOutcome.Unchanged("", ""), cancellation);
         foreach (var change in _beforeTheRoll) progress.Report(new(Title, $"{change}"));
@@ -97,12 +101,17 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
             return outcome;
         }
 
-        if (set is null && _beforeTheRoll.Count == 0) return outcome;
+        if (set is null && _beforeTheRoll.Count == 0)
+        {
+            await context.Deployed.FinishAsync(StepKind.Definitions, cancellation);
+            return outcome;
+        }
 
         // Report the logins that were removed before the roll, even if cluster/ now declares nothing.
         set ??= new([], []);
         await NoteMissingFilesAsync(cluster, set, cancellation);
 
+        var planned = set.Changes;
         IEnumerable<string> warnings = [];
         if (set.Acts)
         {
@@ -112,6 +121,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         }
 
         var done = set.Changes.Where(change => change.Acts).ToList();
+        await RecordAsync(planned, done, waiting: [], cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
         return WithChanges(outcome, set with { Changes = [.. _beforeTheRoll, .. set.Changes] }, [.. _beforeTheRoll, .. done], warnings);
     }
@@ -136,10 +146,26 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         if (rest.Acts) await applier.ApplyAsync(rest, cancellation);
 
         var done = rest.Changes.Where(change => change.Acts).Except(applier.NotRemoved).ToList();
+        await RecordAsync(set.Changes, done, waiting, cancellation);
         foreach (var change in done) progress.Report(new(Title, $"{change}"));
 
         return Describe([.. _beforeTheRoll, .. done], waiting);
     }
+
+    private Task RecordAsync(IEnumerable<Change> planned, List<Change> done, IEnumerable<Change> waiting, CancellationToken cancellation)
+    {
+        // A definition that Quorum only stops managing stays in the cluster.
+        var applied = done.Where(change => change is not { Verb: Verb.Release, Stored: not null });
+        var skipped = planned.Select(NameOf).Except(applied.Concat(_beforeTheRoll).Select(NameOf));
+        return context.Journal.FinishDefinitionsAsync(skipped, [.. waiting.Select(NameOf)], cancellation);
+    }
+
+    private static string NameOf(Change change) => $"{change.Id}";
+
+    private static Difference DifferenceOf(Change change) => new(
+        new(ItemKind.Definition, NameOf(change)),
+        From: change.Stored is { IsDisabled: false } stored ? Manifest.HashMark + stored.Hash : null,
+        To: change.Wanted is { } wanted ? Manifest.HashMark + wanted.Hash : null);
 
     private static List<string> Describe(IReadOnlyList<Change> done, IReadOnlyList<Change> waiting)
     {

@@ -103,19 +103,22 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
         var lives = await cluster.Certificates.ReadAsync(cancellation);
         var renews = lives is { AreNodesDue: true };
         var present = cluster.Infra.Slots.Select(slot => slot.Name).ToHashSet();
-        var changesSlots = !present.SetEquals(context.Settings.Infra.Slots.Select(slot => slot.Name));
+        var moving = await new NewInstanceTypes(context, cluster).FindAsync(cancellation);
         var rollingBack = await rollback.SlotsLeftAsync(cancellation);
         var secrets = await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation);
         var forTheKeystore = $"for the changed keystore: {Words.List(secrets.SelectMany(names => names).Distinct())}";
 
         var lines = string.Concat((lives?.Planned(rolls: renews) ?? []).Prepend(rollback.Warning).Select(line => $"{line}\n"));
+        foreach (var move in NewInstanceTypes.Describe(moving)) lines += $"{move}\n";
         if (secrets.Count > 0) lines += $"restart {Words.List(secrets.Select(slot => slot.Key))} {forTheKeystore}\n";
 
-        var rolls = rollback.IsUnfinished || renews || secrets.Count > 0 || lives is { IsCaDue: true };
-        return new(lines, rolls, cluster, rollback.Refusal(changesSlots))
+        var rolls = rollback.IsUnfinished || renews || moving.Count > 0 || secrets.Count > 0 || lives is { IsCaDue: true };
+        var refusal = rollback.Refusal ?? await SecondVolumeAsync(context, moving.Select(slot => slot.Name), cancellation);
+        return new(lines, rolls, cluster, refusal)
         {
             Restarts =
             [
+                .. SlotNote.Each(moving.Select(slot => slot.Name), SlotNote.NewInstance),
                 .. SlotNote.Each(rollingBack, "to finish the rollback"),
                 .. SlotNote.Each(renews ? present : [], ForTheRenewal),
                 .. SlotNote.Each(secrets.Select(slot => slot.Key), forTheKeystore),

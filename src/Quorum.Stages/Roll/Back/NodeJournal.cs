@@ -9,68 +9,75 @@ using Quorum.Settings;
 
 namespace Quorum.Roll.Back;
 
-/// <summary>Records the changes that a deployment applies to the nodes and to Kibana.</summary>
+/// <summary>Records a roll in the list of deployments: first its intent, and then what it really applied.</summary>
 internal sealed class NodeJournal(ProvisionedCluster cluster)
 {
     private DeployedStore Store => cluster.Context.Deployed;
 
     private QuorumSettings Settings => cluster.Context.Settings;
 
-    /// <summary>Records the attempt, runs the roll, and records its success.</summary>
+    /// <summary>Runs a roll that deploys the checkout's node configuration and slots.</summary>
     public async Task<StageRun<RolledCluster>> RecordAsync(
         NextDeployment next, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
-        await Store.ChangeAsync(now => Trying(now, next), cancellation);
-        var rolled = await roll();
-        await FinishAsync(Arrived, rolled.Value, cancellation, deployed => deployed.Nodes);
-        return rolled;
+        var deployed = next.Record.Deployed;
+        if (deployed.Nodes?.Release is { } release && release != QuorumRelease.Own)
+            await Store.RecordAsync(entry => entry.Listing($"Quorum {release} → {QuorumRelease.Own}"), cancellation);
 
-        DeploymentRecord Arrived(DeploymentRecord now)
+        var part = Store.Own(next.Content, next.Nodes, deployed.Nodes) with { OnStack = PartContent.OfStack(Settings) };
+        var nodes = PartJournal.StepTo(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
-            var nodes = Store.Own(next.Content, next.Nodes, now.Deployed.Nodes) with { OnStack = PartContent.OfStack(Settings) };
-            var keepsRollback = next.Rollback is { Holds: false } && Lacks(now.Deployed.Rejected?.Commit);
-            return now.Replacing(now.Deployed.Nodes, next.Nodes).WithNodes(nodes, keepsRollback);
-        }
-    }
-
-    /// <summary>
-    /// Records what is deployed after a roll. Also adds the nodes' image and the versions of their secure settings to the deployment
-    /// history.
-    /// </summary>
-    public async Task FinishAsync(
-        Func<DeploymentRecord, DeploymentRecord> step, RolledCluster rolled, CancellationToken cancellation,
-        Func<Deployed, DeployedPart?>? mirrored = null)
-    {
-        await Store.ChangeAsync(now => WithTheRoll(step(now)), cancellation, mirrored);
-        if (Store.Entry is not { Result: null }) return;
-
-        var running = (await new RevisionStore(cluster).PresentAsync(cancellation)).Values.FirstOrDefault();
-        await Store.AmendAsync(entry => entry with { Image = running?.Image, Secrets = running?.Secrets }, cancellation);
-
-        // A retry of a failed deployment may have nothing left to change. It still gets a history entry, to show that it succeeded.
-        DeploymentRecord WithTheRoll(DeploymentRecord next) => next.History.Deployments switch
-        {
-            _ when rolled.Report is { Touched.Count: > 0 and var count } => next.Listing($"{Words.Count(count, "slot")} restarted"),
-            [.., { IsCompleted: false }] => next.Listing(),
-            _ => next,
+            State = StepState.Planned,
+            KeepsEarlier = next.Rollback is { Holds: false } && deployed.Rejections.Any(rejection => Lacks(rejection.Bad.Commit)),
         };
+        return await RecordAsync([SlotsStep(next), nodes], roll, cancellation);
     }
 
-    public Task NoteKibanaAsync(CancellationToken cancellation) => Store.ChangeAsync(
-        now =>
-        {
-            var (before, files) = (now.Deployed.Kibana, cluster.Context.Wanted.Kibana);
-            return now.Replacing(before, files) with { Deployed = now.Deployed with { Kibana = Store.Own(files.Id, files, before) } };
-        },
-        cancellation);
-
-    private DeploymentRecord Trying(DeploymentRecord now, NextDeployment next)
+    /// <summary>Records the steps, runs the roll, and records whether they were applied.</summary>
+    public async Task<StageRun<RolledCluster>> RecordAsync(
+        IReadOnlyList<DeploymentStep> steps, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
-        var nodes = now.Deployed.Nodes;
-        var tried = next.Content == nodes?.Content ? null : Store.Own(next.Content, next.Nodes, nodes);
-        if (nodes?.Release is { } release && release != QuorumRelease.Own) now = now.Listing($"Quorum {release} → {QuorumRelease.Own}");
+        await Store.RecordAsync(entry => steps.Aggregate(entry, (soFar, step) => soFar.With(step)), cancellation);
+        try
+        {
+            var rolled = await roll();
+            var running = (await new RevisionStore(cluster).PresentAsync(cancellation)).Values.FirstOrDefault();
+            await Store.RecordAsync(
+                entry => Marked(entry, StepState.Applied).Listing(RestartsOf(rolled.Value)) with
+                {
+                    Image = running?.Image,
+                    Secrets = running?.Secrets,
+                },
+                cancellation);
+            return rolled;
+        }
+        catch (RollEndedException ended) when (ended.IsRolledBack)
+        {
+            // WhenAny ignores an error, which would hide why the roll failed. The steps then stay recorded as possibly applied.
+            await Task.WhenAny(RecordUndoneAsync());
+            throw;
+        }
 
-        return now.Replacing(nodes, next.Nodes) with { Deployed = now.Deployed with { Tried = tried, IsRollingBack = false } };
+        async Task RecordUndoneAsync()
+        {
+            if (await new RollbackPoints(cluster).IsUndoneAsync(cancellation))
+                await Store.RecordAsync(entry => Marked(entry, StepState.Undone), cancellation);
+        }
+
+        HistoryEntry Marked(HistoryEntry entry, StepState state) => steps.Aggregate(entry, (soFar, step) => soFar.With(step.Kind, state));
+    }
+
+    /// <summary>Returns the step that gives the slots the number, roles and instance types of the checkout.</summary>
+    public DeploymentStep SlotsStep(NextDeployment next) => new(StepKind.Slots, StepState.Begun)
+    {
+        Part = new() { Manifest = Store.Keep(next.Nodes) },
+        Changes = next.Record.ChangesTo(StepKind.Slots, next.Nodes) is [_, ..] changes ? changes : null,
+    };
+
+    private static IEnumerable<string> RestartsOf(RolledCluster rolled)
+    {
+        if (rolled.Report is { Created.Count: > 0 and var created }) yield return $"{Words.Count(created, "slot")} started";
+        if (rolled.Report is { Touched.Count: > 0 and var touched }) yield return $"{Words.Count(touched, "slot")} restarted";
     }
 
     /// <summary>

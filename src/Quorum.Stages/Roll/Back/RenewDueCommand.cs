@@ -75,9 +75,8 @@ internal sealed record RenewDueCommand : Command
 
     private static async Task<bool> HasNewSecretsAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
-        var (deployed, history) = await cluster.Context.Deployed.ReadRecordAsync(cancellation);
-        if (deployed is not { Rejected: not null, IsRollingBack: false }) return false;
-        if (deployed.Tried is not null && history.IsPartlyRolled) return false;
+        var deployed = await cluster.Context.Deployed.ReadAsync(cancellation);
+        if (deployed is not { Rejected: not null, IsRollingBack: false, IsPartlyRolled: false }) return false;
 
         return (await new RunningRevisions(cluster).ChangedSecretsAsync(cancellation)).Count > 0;
     }

@@ -15,9 +15,33 @@ namespace Quorum.Roll.Back;
 /// Rollback twice has the same result as running it once. The rollback stays in effect until a later deployment replaces it.
 /// </summary>
 /// <param name="EcsAlone">Continues even if Elasticsearch does not respond. Use it only for a cluster that is down.</param>
-internal sealed record RollbackCommand(bool EcsAlone) : Command
+/// <param name="Confirm">The cluster's name, which skips the question about later deployments.</param>
+internal sealed record RollbackCommand(bool EcsAlone, string? Confirm = null) : Command
 {
     public override Effect Effect => Effect.ChangesCluster;
+
+    public override async Task AskAsync(CommandRun run)
+    {
+        if (!run.Output.IsAtATerminal || Confirm == run.Settings.ClusterName) return;
+
+        var deployed = await run.Context.Deployed.ReadAsync(run.Cancellation);
+        if (deployed.LastChange is not { Later: not [] }) return;
+
+        var back = await ReadAsync(run, await run.ClusterAsync());
+        if (!back.IsInDoubt) return;
+
+        var lines = back.Announcement().ToList();
+        foreach (var line in lines) run.Output.Say(line);
+
+        var reply = run.Output.Ask($"Roll back {back.Notice.Subject} anyway? [y/N] ");
+        if (reply?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+            throw new StageException(
+                "Nothing was rolled back, because you did not confirm.",
+                $"to undo a later deployment, revert its commit and deploy; see {Advice.Docs("wrong-deploy")}");
+
+        run.Results.Keep(new Confirmation(lines));
+        run.Context.Facts.Discard();
+    }
 
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
@@ -29,6 +53,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         if (!isDown) await new ShapeChange(run.Context, cluster).RequireFinishedAsync(run.Cancellation);
 
         var back = await ReadAsync(run, cluster);
+        Announce(run, back);
 
         // Print this advice before the roll, because a wrong secure setting may stop a node from starting and halt the roll.
         foreach (var line in back.RestoreSecretsAdvice) run.Output.Say($"Secure settings keep their current values; {line}");
@@ -40,13 +65,15 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
         {
             const string summary = "no slot was restarted: each already runs the last good revision that Quorum knows";
             return (outcome with { Summary = summary })
-                .Advising("to go further back, revert the change in the repository and deploy it");
+                .Advising("to go further back, revert the change in the repository and deploy it")
+                .Advising(back.Notice.NotUndone("did not"));
         }
 
-        return outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
+        outcome = outcome.Advising((await run.Context.Deployed.ReadAsync(run.Cancellation)).Rejected is null
             ? "the next Deploy would apply the rolled-back change again: revert it in the repository first"
             : "revert or correct the change in the repository: until then, a Deploy leaves the nodes as they are, "
                 + "so that the faulty change cannot return");
+        return outcome.Advising(back.Notice.NotUndone("did not"));
     }
 
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
@@ -63,9 +90,27 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
         var plan = Planner.PlanRoll(seen, goal, back.Policy);
         var text = $"{plan}".TrimEnd();
-        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), back);
+        var notUndone = back.Notice.NotUndone("would not");
+        if (plan.NothingToDo) return WithSecrets(StageOutcome.Unchanged(Name, text), back).Advising(notUndone);
 
-        return WithSecrets(StageOutcome.Planned(Name, $"would roll back {back.Subject}: {text}"), back);
+        Announce(run, back);
+        foreach (var line in text.Split('\n')) run.Output.Say(line.TrimEnd());
+
+        var summary = $"would roll back {back.Notice.Subject} on {Words.List(back.SlotsLeft(), none: "the stopped slots")}";
+        return WithSecrets(StageOutcome.Planned(Name, summary, ("Steps", text)), back).Advising(notUndone);
+    }
+
+    private static void Announce(CommandRun run, RollbackRun back)
+    {
+        if (run.Results.Of<Confirmation>() is not { } confirmed)
+        {
+            foreach (var line in back.Announcement()) run.Output.Say(line);
+            if (back.IsInDoubt) run.Output.Say($"warning: {back.Notice.Doubt}");
+            return;
+        }
+
+        if (!confirmed.Lines.SequenceEqual(back.Announcement()))
+            throw new StageException("Nothing was rolled back, because another run has deployed since you were asked.", Advice.Again);
     }
 
     private static async Task<RollbackRun> ReadAsync(CommandRun run, ProvisionedCluster cluster)
@@ -77,4 +122,7 @@ internal sealed record RollbackCommand(bool EcsAlone) : Command
 
     private static StageOutcome WithSecrets(StageOutcome outcome, RollbackRun back) =>
         outcome.Warn(back.Warnings).Advising(back.RestoreSecretsAdvice);
+
+    /// <summary>The description of the rollback to which the user has agreed.</summary>
+    private sealed record Confirmation(IReadOnlyList<string> Lines);
 }

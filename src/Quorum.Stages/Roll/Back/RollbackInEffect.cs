@@ -9,7 +9,7 @@ namespace Quorum.Roll.Back;
 
 /// <summary>
 /// Handles a Deploy that follows a Rollback while the repository still contains the faulty change. The nodes keep the configuration that
-/// Rollback restored. Only their certificates and secure settings are updated.
+/// Rollback restored. Only their instance types, certificates and secure settings are updated.
 /// </summary>
 internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster cluster)
 {
@@ -17,52 +17,70 @@ internal sealed class RollbackInEffect(NextDeployment next, ProvisionedCluster c
 
     private Deployed Deployed => next.Record.Deployed;
 
-    /// <summary>True if the rollback was interrupted or halted. The deployment then finishes it.</summary>
-    public bool IsUnfinished => Deployed.IsRollingBack;
+    /// <summary>True if the rollback was interrupted, or a withdrawn fix has reached some slots. The deployment rolls them back.</summary>
+    public bool IsUnfinished => Deployed.IsRollingBack || Deployed.IsPartlyRolled;
 
     public string Warning => WarningOf(Deployed);
+
+    public StageException? Refusal => next.Refusal;
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public async Task<List<string>> SlotsLeftAsync(CancellationToken cancellation) =>
         IsUnfinished ? (await RollbackRun.ReadAsync(cluster, cancellation)).SlotsLeft() : [];
 
     /// <summary>
-    /// Returns an error if the deployment would reconfigure, add or remove nodes, and otherwise null. After a Rollback, such changes are
-    /// refused until the faulty change is fixed in the repository, because they would deploy it again.
-    /// </summary>
-    /// <param name="changesSlots">True if the deployment would add or remove slots.</param>
-    public StageException? Refusal(bool changesSlots) => next.Refusal ?? (changesSlots
-        ? new HeldBackException(
-            $"No slot was added or removed, because that would also deploy a rolled-back change: "
-                + $"{Deployed.StandingRollback}.",
-            $"revert or correct what failed, then run {Advice.Again}\nto deploy the rolled-back change after all: {next.Overruling}")
-        : null);
-
-    /// <summary>
-    /// Restarts the nodes that need newer certificates or secure settings from SSM. If an earlier Rollback was interrupted, finishes that
-    /// Rollback first.
+    /// Moves the slots to their declared instance types, finishes an interrupted rollback, and restarts the nodes that need newer
+    /// certificates or secure settings. The move comes first, because a node may be down until it gets a larger instance.
     /// </summary>
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
-        var services = (await cluster.Site.Ecs.ReadAsync(cluster.PresentGoal, run.Cancellation)).Slots;
-        if (Refusal(LeavingSlots.AreIn(cluster.Infra) || services.Any(slot => !slot.Exists)) is { } refusal) throw refusal;
+        if (Refusal is { } refusal) throw refusal;
 
+        var moved = await MoveAsync(run, stage);
         var (outcome, rolled) = await (IsUnfinished ? FinishAsync(run, stage) : _running.RollAsync(run, stage));
-        return new(outcome.Warn(WarningOf(Deployed with { IsRollingBack = false })), rolled);
+        if (moved is not null && outcome.Result == StageResult.Unchanged) (outcome, rolled) = moved;
+
+        return new(outcome.Warn(WarningOf(await run.Context.Deployed.ReadAsync(run.Cancellation))), rolled);
     }
 
-    private string WarningOf(Deployed deployed) => next.Rollback?.Returning is [_, ..] rejected
-        ? $"{deployed.StandingRollback}. "
-            + $"This checkout still contains these rolled-back changes: "
-            + $"{Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
-            + $"To deploy these changes after all: {next.Overruling}"
-        : $"{deployed.StandingRollback}. "
-            + $"Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
-            + $"If this checkout already contains the fix, deploy it with {next.Overruling}";
+    private string WarningOf(Deployed deployed)
+    {
+        var state = $"{deployed.StandingRollback}, "
+            + "and Deploy keeps their configuration as it is until you revert or correct the rolled-back change in git. ";
+        return next.Rollback?.Returning is [_, ..] rejected
+            ? $"{state}This checkout still contains these rolled-back changes: {Words.List(rejected, RollbackVerdict.ChangesNamed)}. "
+                + $"To deploy these changes after all: {next.Overruling}"
+            : $"{state}Quorum has no record of which setting or file was rolled back, so it may not recognize your fix. "
+                + $"If this checkout already contains the fix, deploy it with {next.Overruling}";
+    }
+
+    /// <returns>Null if every slot already has its declared instance type.</returns>
+    private async Task<StageRun<RolledCluster>?> MoveAsync(CommandRun run, string stage)
+    {
+        var journal = new NodeJournal(cluster);
+        var types = new NewInstanceTypes(run.Context, cluster);
+        var moving = await types.FindAsync(run.Cancellation);
+        if (moving.Count == 0)
+        {
+            await run.Context.Deployed.RecordAsync(journal.SlotsStep(next) with { State = StepState.Applied }, run.Cancellation);
+            return null;
+        }
+
+        foreach (var move in NewInstanceTypes.Describe(moving)) run.Progress.Report(new("reshape", move));
+
+        var goal = await types.OnNewInstancesAsync(await _running.ResizedAsync(moving, run.Cancellation), moving, run.Cancellation);
+        var roll = new ProvedRoll(run.Context, cluster);
+        return await journal.RecordAsync(
+            [journal.SlotsStep(next)],
+            () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
+            run.Cancellation);
+    }
 
     private async Task<StageRun<RolledCluster>> FinishAsync(CommandRun run, string stage)
     {
         var back = await RollbackRun.ReadAsync(cluster, run.Cancellation);
+        foreach (var line in back.Announcement()) run.Output.Say(line);
+
         var finished = await back.RunAsync(run, stage, ecsAlone: false);
 
         // Roll once more if certificates became due or secure settings changed while the rollback was interrupted. The slots that were

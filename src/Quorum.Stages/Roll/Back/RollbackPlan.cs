@@ -16,9 +16,9 @@ internal sealed class RollbackPlan
 
     public required InfraOutputs Infra { get; init; }
 
-    public required RollbackPoint Point { get; init; }
+    public required NodeChange Change { get; init; }
 
-    /// <summary>The task definition revisions to roll back to (see <see cref="Point"/>), without those that have been deleted.</summary>
+    /// <summary>The task definition revisions to roll back to, without those that have been deleted.</summary>
     public required IReadOnlyDictionary<string, Revision> Previous { get; init; }
 
     public required IReadOnlyDictionary<string, Revision> Present { get; init; }
@@ -41,7 +41,7 @@ internal sealed class RollbackPlan
     /// <summary>
     /// The secure settings added by the deployment that is being rolled back. The previous image might not start with them.
     /// </summary>
-    public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Point.Secrets)
+    public Dictionary<string, long> AddedSecrets => SecretsOf(Present).Concat(Change.Secrets)
         .ExceptBy(SecretsOf(Previous).Keys, secret => secret.Key)
         .Where(secret => StoredSecrets.ContainsKey(secret.Key))
         .ToDictionary();
@@ -75,7 +75,7 @@ internal sealed class RollbackPlan
     private Revision? PreviousOf(SlotOutputs slot)
     {
         if (Previous.TryGetValue(slot.Name, out var previous)) return previous;
-        if (Point.Revisions.TryGetValue(slot.Name, out var arn))
+        if (Change.Revisions!.TryGetValue(slot.Name, out var arn))
             throw new StageException(
                 $"Quorum cannot roll back, because the previous task definition {arn} does not exist any more", DeployItAgain);
 

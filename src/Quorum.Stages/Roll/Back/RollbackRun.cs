@@ -16,12 +16,14 @@ namespace Quorum.Roll.Back;
 /// Rolls back the last deployment that changed the nodes. The rolled-back changes are recorded, so that later deployments do not apply them
 /// again.
 /// </summary>
-internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
+/// <param name="unlisted">The point to roll back to, if the history did not have it.</param>
+internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord record, RollbackPoint? unlisted, RollbackPlan plan)
 {
     public Policy Policy => RollPolicies.For(cluster.Context.Settings) with { TakesBack = true };
 
-    /// <summary>The display name of the deployment that is rolled back.</summary>
-    public string Subject => plan.Point.Number is { } number ? $"deployment {number}" : "the last roll";
+    public RollbackNotice Notice { get; } = new(record);
+
+    public bool IsInDoubt => Notice.IsInDoubt && SlotsLeft() is not [];
 
     /// <summary>Warnings about the secure settings that are not rolled back, or that are removed from the nodes.</summary>
     public IEnumerable<string> Warnings =>
@@ -38,9 +40,13 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
     /// The commands that restore the previous values of secure settings: one Keystore command for each setting, then a single Deploy. The
     /// single Deploy makes related settings change together.
     /// </summary>
-    public Remedy RestoreSecretsAdvice => plan.ChangedSecrets.Count == 0
+    public Remedy RestoreSecretsAdvice => SecretsToRestore.Count == 0
         ? Remedy.None
-        : $"to get the previous values back: {plan.ChangedSecrets.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
+        : $"to get the previous values back: {SecretsToRestore.Aggregate((Remedy)"", Copying)}{Advice.Deploy}";
+
+    private Dictionary<string, long> SecretsToRestore => plan.ChangedSecrets.Except(record.Deployed.SuspectSecrets).ToDictionary();
+
+    private Rejection? Rejection => record.Deployed.NextRejection(removesSecrets: plan.AddedSecrets.Count > 0);
 
     /// <exception cref="StageException">No deployment is known to have changed the nodes.</exception>
     public static Task<RollbackRun> ReadAsync(ProvisionedCluster cluster, CancellationToken cancellation) => AwsFailures.Explain(
@@ -50,19 +56,23 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
         var (deployed, history) = await context.Deployed.ReadRecordAsync(cancellation);
         if (history.Damage is { } damage) context.Say($"warning: {damage}");
 
-        var point = await new RollbackPoints(cluster).FindAsync(history, cancellation) ?? throw new StageException(
-            "There is nothing to roll back, because no deployment on record has changed the nodes. "
-                + "Restarts, new certificates and new instances are not rolled back.",
-            $"to see what is running and what would change, run {Advice.Plan}");
+        var isListed = deployed.LastChange?.Revisions is not null;
+        var unlisted = isListed ? null : await new RollbackPoints(cluster).FindUnlistedAsync(cancellation);
+        if (unlisted is not null) deployed = Replay.AfterUnlistedRoll(deployed, unlisted);
+        if (deployed.LastChange is not { Revisions.Count: > 0 } change)
+            throw new StageException(
+                "There is nothing to roll back, because no deployment on record has changed the nodes. "
+                    + "Restarts, new certificates and new instances are not rolled back.",
+                $"to undo any other change, revert its commit; to see what would then change, run {Advice.Plan}");
 
         var revisions = new RevisionStore(cluster);
         var services = (await site.Ecs.ReadAsync(site.Present, cancellation)).Slots;
-        var previous = history.ManifestOf(deployed.Nodes?.Roll == point.Roll ? deployed.FormerNodes : deployed.Nodes);
-        return new RollbackRun(cluster, new()
+        var previous = history.ManifestOf(change.Before ?? deployed.Nodes);
+        return new RollbackRun(cluster, new(deployed, history), unlisted, new()
         {
             Infra = cluster.Infra,
-            Point = point,
-            Previous = await revisions.ReadAsync(point.Revisions, cancellation),
+            Change = change,
+            Previous = await revisions.ReadAsync(change.Revisions, cancellation),
             Present = await revisions.PresentAsync(cancellation),
             Services = site.Present.Slots.Select(slot => slot.Name).Zip(services).ToDictionary(),
             InstanceTypes = await site.TypesAsync(cancellation),
@@ -77,6 +87,9 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
 
     /// <summary>Returns the slots that the rollback still has to restart.</summary>
     public List<string> SlotsLeft() => [.. plan.Targets().Except(plan.Present).Select(slot => slot.Key)];
+
+    /// <summary>Says which deployment is rolled back. Says nothing if no slot has that deployment's changes.</summary>
+    public IEnumerable<string> Announcement() => SlotsLeft() is [] ? [] : Notice.Lines(Changes()).Select(Redaction.Shared.Apply);
 
     /// <inheritdoc cref="RevisionStore.GoalAsync"/>
     public Task<Goal> GoalAsync(bool register, CancellationToken cancellation)
@@ -98,26 +111,37 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, RollbackPlan plan)
         // Record the Rollback as in progress before marking the deployment as faulty. If this process dies in between or later, Status can
         // then report that the Rollback is unfinished.
         await run.Work.BeforeAsync(Change.Prepares);
-        await run.Context.Deployed.ChangeAsync(Rejecting, run.Cancellation);
-        foreach (var change in run.Context.Deployed.Entry?.Changes ?? []) run.Output.Say(change);
+        if (unlisted is not null) await new RollbackPoints(cluster).KeepAsync(unlisted, run.Cancellation);
 
         var policy = Policy with { EcsAlone = ecsAlone, AutomaticRollback = false };
-        var rolled = await new ProvedRoll(run.Context, cluster).RunAsync(stage, goal, policy, run.Progress, run.Cancellation);
-        await new NodeJournal(cluster).FinishAsync(now => now.WithFinishedRoll(), rolled.Value, run.Cancellation);
-        return rolled;
+        var roll = new ProvedRoll(run.Context, cluster);
+        return await new NodeJournal(cluster).RecordAsync(
+            [Step()], () => roll.RunAsync(stage, goal, policy, run.Progress, run.Cancellation), run.Cancellation);
     }
 
     private static Remedy Copying(Remedy before, KeyValuePair<string, long> secret) =>
         $"{before}{Advice.To("Keystore").With("--keystore-setting", secret.Key).With("--keystore-version", secret.Value)}, then ";
 
-    private DeploymentRecord Rejecting(DeploymentRecord now)
+    private DeploymentStep Step()
     {
-        var next = now.WithRollback(plan.Point, plan.AddedSecrets);
-        var rejected = next.Deployed.Rejected == now.Deployed.Rejected ? null : next.History.ManifestOf(next.Deployed.Rejected);
-        if (rejected is null && SlotsLeft() is []) return next;
+        var changesSlots = SlotsLeft() is not [] || record.Deployed.IsRollingBack;
+        var isListed = changesSlots || Rejection is not null;
+        return new(StepKind.Rollback, isListed ? StepState.Begun : StepState.Planned)
+        {
+            Actions = isListed ? [$"rollback of {Notice.Subject}"] : null,
+            Changes = changesSlots ? [.. Changes().Select(change => change.Reversed())] : null,
+            Rejection = Rejection,
+            RejectedSecrets = plan.AddedSecrets,
+            SuspectSecrets = plan.Change.Secrets.IntersectBy(SecretsToRestore.Keys, secret => secret.Key).ToDictionary(),
+        };
+    }
 
-        var changes = next.History.ManifestOf(next.Deployed.Nodes) is { } good ? rejected?.Describe(good) : null;
-        var secrets = Manifest.OfSecrets(plan.AddedSecrets).Describe(Manifest.Empty);
-        return next.Listing([$"rollback of {Subject}", .. changes ?? [], .. secrets]);
+    /// <summary>Lists the changes of the deployment that the rollback undoes.</summary>
+    private IEnumerable<Difference> Changes()
+    {
+        var rejection = record.Deployed.IsRollingBack ? record.Deployed.Rejections[^1] : Rejection;
+        var (good, bad) = (record.History.ManifestOf(rejection?.Good), record.History.ManifestOf(rejection?.Bad));
+        var settings = good is null || bad is null ? [] : NodeItems.Reversible(good, bad);
+        return settings.Concat(Manifest.Empty.ChangesTo(Manifest.OfSecrets(plan.AddedSecrets)));
     }
 }

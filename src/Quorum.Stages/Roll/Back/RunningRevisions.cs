@@ -2,6 +2,7 @@ using Quorum.Certificates;
 using Quorum.Clients.Aws;
 using Quorum.Cluster.Deployments;
 using Quorum.History;
+using Quorum.Infra;
 using Quorum.Pipeline;
 using Quorum.Roll.Points;
 using Quorum.Rollout;
@@ -26,10 +27,21 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     public async Task<StageRun<RolledCluster>> RollAsync(CommandRun run, string stage)
     {
         var goal = await KeepRollbackAsync(await RenewedAsync(run.Cancellation), run.Cancellation);
-        var roll = new ProvedRoll(run.Context, cluster) { IsOfADeployment = true };
-        var rolled = await roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation);
-        await new NodeJournal(cluster).FinishAsync(now => now.WithFinishedRoll(), rolled.Value, run.Cancellation);
-        return rolled;
+        var roll = new ProvedRoll(run.Context, cluster);
+        return await new NodeJournal(cluster).RecordAsync(
+            [new(StepKind.Nodes, StepState.Planned) { KeepsEarlier = true }],
+            () => roll.RunAsync(stage, goal, RollPolicies.For(run.Settings), run.Progress, run.Cancellation),
+            run.Cancellation);
+    }
+
+    /// <summary>Returns the target state in which the tasks of the given slots fit their declared instance type.</summary>
+    public async Task<Goal> ResizedAsync(IReadOnlyList<SlotSpec> slots, CancellationToken cancellation)
+    {
+        var targets = await _revisions.PresentAsync(cancellation);
+        foreach (var slot in slots) targets[slot.Name] = targets[slot.Name].ResizedFor(slot);
+
+        var withServices = cluster.PresentGoal.Slots.Where(slot => targets.ContainsKey(slot.Name));
+        return await _revisions.GoalAsync(new(cluster.Infra.ClusterName, withServices), targets, register: true, cancellation);
     }
 
     /// <summary>Returns the target state for a roll that gives the current certificates to every slot that has an ECS service.</summary>
@@ -60,7 +72,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
         if ((await Store.ReadAsync(cancellation)).Rejected is null) return goal;
 
         var rejected = await RejectedSecretsAsync(cancellation);
-        await Store.ChangeAsync(now => now with { History = now.History with { RejectedSecrets = rejected } }, cancellation);
+        await cluster.Context.Journal.RejectSecretsAsync(rejected, cancellation);
 
         var secrets = (await cluster.Context.StoredSecretsAsync(cancellation)).Except(rejected).ToList();
         var present = await _revisions.PresentAsync(cancellation);
@@ -89,7 +101,7 @@ internal sealed class RunningRevisions(ProvisionedCluster cluster)
     private Task<IReadOnlyDictionary<string, long>> RejectedSecretsAsync(CancellationToken cancellation) => AwsFailures.Explain(
         "The last roll could not be read", "ssm:GetParameter", async () =>
     {
-        if ((await Store.ReadRecordAsync(cancellation)).History.RejectedSecrets is { } recorded) return recorded;
+        if ((await Store.ReadAsync(cancellation)).RejectedSecrets is { } recorded) return recorded;
 
         var roll = await cluster.Site.Store.ReadRecordAsync(cluster.PresentGoal, cancellation);
         var slot = roll?.Previous.FirstOrDefault(previous => previous?.Found is not null);

@@ -7,11 +7,10 @@ namespace Quorum.Roll.Points;
 /// Saves the rollback point: the task definition revisions that Rollback would return to. The point is saved just before a roll first
 /// records its progress, and therefore before any slot changes.
 /// </summary>
-/// <param name="isOfADeployment">True for a deployment. Other rolls do not update the rollback point.</param>
-internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points, bool isOfADeployment) : IRollStore
+internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points) : IRollStore
 {
     private bool _hasKeptLastRoll;
-    private string? _movedFor;
+    private string? _begunRoll;
 
     public async ValueTask WriteRecordAsync(Goal goal, RollRecord record, CancellationToken cancellation)
     {
@@ -47,9 +46,11 @@ internal sealed class PointKeepingStore(IRollStore store, RollbackPoints points,
     {
         if (!_hasKeptLastRoll) await points.KeepLastRollAsync(cancellation);
         _hasKeptLastRoll = true;
-        if (!isOfADeployment || record.TouchedSlots.IsEmpty || record.RollId == _movedFor) return;
 
-        await points.MoveAsync(goal, record, cancellation);
-        _movedFor = record.RollId;
+        var createsServices = record.Previous.Contains(null);
+        if ((record.TouchedSlots.IsEmpty && !createsServices) || record.RollId == _begunRoll) return;
+
+        await points.BeginAsync(goal, record, cancellation);
+        _begunRoll = record.RollId;
     }
 }

@@ -6,8 +6,7 @@ using Quorum.Rollout;
 namespace Quorum.Roll.Points;
 
 /// <summary>
-/// Stores the rollback point: the task definition revisions that the slots ran before the last change to the nodes. The point is stored
-/// separately from the last roll's progress, which every roll overwrites.
+/// Records the rollback point in a deployment's entry: the task definition revisions that the slots ran before it changed the nodes.
 /// </summary>
 internal sealed class RollbackPoints(ProvisionedCluster cluster)
 {
@@ -15,10 +14,9 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
 
     private DeployedStore Store => cluster.Context.Deployed;
 
-    /// <summary>Returns the revisions that Rollback would return to, or null if no deployment is known to have changed the nodes.</summary>
-    public async Task<RollbackPoint?> FindAsync(DeploymentHistory history, CancellationToken cancellation)
+    /// <summary>Reads the rollback point from the last roll's record, for a cluster whose history has none.</summary>
+    public async Task<RollbackPoint?> FindUnlistedAsync(CancellationToken cancellation)
     {
-        if (history.RollbackPoint is { } kept) return kept;
         if (await OfLastRollAsync(cancellation) is not { } point) return null;
 
         var current = await cluster.Site.CurrentAsync(cancellation);
@@ -32,39 +30,69 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
     /// </summary>
     public async Task KeepLastRollAsync(CancellationToken cancellation)
     {
-        if ((await Store.ReadRecordAsync(cancellation)).History.RollbackPoint is not null) return;
+        if ((await Store.ReadAsync(cancellation)).LastChange?.Revisions is not null) return;
         if (await OfLastRollAsync(cancellation, mustBeKnown: false) is not { } point) return;
         if (await ChangedAsync(point.Revisions, await cluster.Site.CurrentAsync(cancellation), cancellation) is []) return;
 
-        await Store.ChangeAsync(now => now with { History = now.History with { RollbackPoint = point } }, cancellation);
+        await KeepAsync(point, cancellation);
+    }
+
+    public Task KeepAsync(RollbackPoint unlisted, CancellationToken cancellation) =>
+        Store.RecordAsync(new DeploymentStep(StepKind.UnlistedRoll, StepState.Applied) { Point = unlisted }, cancellation);
+
+    /// <summary>
+    /// Records that this run's deployment is about to stop or create its first slot. A roll that only renews certificates, replaces
+    /// instances or adds slots gets no rollback point, and a roll that is not part of a deployment is not recorded.
+    /// </summary>
+    public async Task BeginAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
+    {
+        if (Store.StepOf(StepKind.Nodes) is not { State: StepState.Planned or StepState.Begun } step) return;
+
+        // A step that already has its point is recorded again, because the write may have failed the first time.
+        if (step.Point is null) step = await WithPointAsync(step, goal, roll, cancellation);
+        await Store.RecordAsync(step with { State = StepState.Begun }, cancellation);
     }
 
     /// <summary>
-    /// Updates the revisions that Rollback would return to. Call this before a deployment stops its first slot. A roll that only renews
-    /// certificates or replaces instances leaves the saved revisions unchanged.
+    /// Returns true if no slot has this run's change any more. An automatic rollback does not reach the slots that the deployment added.
     /// </summary>
-    public async Task MoveAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
+    public async Task<bool> IsUndoneAsync(CancellationToken cancellation)
     {
-        var targets = RevisionStore.TargetsOf(goal);
+        if (Store.StepOf(StepKind.Nodes)?.Point is not { } point) return false;
+
+        var current = await cluster.Site.CurrentAsync(cancellation);
+        return current.Keys.All(point.Revisions.ContainsKey) && await ChangedAsync(point.Revisions, current, cancellation) is [];
+    }
+
+    private async Task<DeploymentStep> WithPointAsync(DeploymentStep step, Goal goal, RollRecord roll, CancellationToken cancellation)
+    {
+        var revisions = await VerifiedAsync(goal, roll, cancellation);
+        var before = await _revisions.ReadAsync(revisions, cancellation);
+        var after = await _revisions.ReadAsync(RevisionStore.TargetsOf(goal), cancellation);
+        if (after.Keys.FirstOrDefault(IsChanged) is not { } changed) return step;
+
+        var next = after[changed];
+        var previous = before.GetValueOrDefault(changed) ?? before.Values.FirstOrDefault() ?? next;
+        var secrets = Manifest.OfSecrets(previous.Secrets).ChangesTo(Manifest.OfSecrets(next.Secrets));
+        return step with
+        {
+            Point = new(roll.RollId, revisions) { Secrets = next.Secrets },
+            Changes = [.. step.Changes ?? [], .. secrets],
+        };
+
+        bool IsChanged(string slot) => before.TryGetValue(slot, out var own)
+            ? own.IsChangedIn(after[slot])
+            : before.Values.All(other => other.Image != after[slot].Image);
+    }
+
+    /// <summary>Returns the slots' revisions before the roll, but never a revision that only an unfinished deployment has run.</summary>
+    private async Task<Dictionary<string, string>> VerifiedAsync(Goal goal, RollRecord roll, CancellationToken cancellation)
+    {
         var before = Before(roll, goal, goal.All, await cluster.Site.CurrentAsync(cancellation));
-        if (await ChangedAsync(before, targets, cancellation) is not [var changed, ..]) return;
+        if ((await Store.ReadAsync(cancellation)).LastChange is not { IsUnfinished: true, Revisions: { } verified }) return before;
 
-        // A revision from an unfinished deployment was never verified, so keep the earlier revision as the rollback target.
-        if ((await Store.ReadRecordAsync(cancellation)).History.RollbackPoint is { IsFinished: false } unfinished)
-        {
-            foreach (var slot in await ChangedAsync(unfinished.Revisions, before, cancellation)) before[slot] = unfinished.Revisions[slot];
-        }
-
-        var old = (await _revisions.ReadAsync(before, cancellation))[changed];
-        var next = (await _revisions.ReadAsync(targets, cancellation))[changed];
-        var secrets = Manifest.OfSecrets(old.Secrets).Describe(Manifest.OfSecrets(next.Secrets));
-        await Store.ChangeAsync(WithPoint, cancellation);
-
-        DeploymentRecord WithPoint(DeploymentRecord now)
-        {
-            var point = new RollbackPoint(roll.RollId, before) { Number = Store.NumberIn(now.Deployed), Secrets = next.Secrets };
-            return now.Listing(secrets) with { History = now.History with { RollbackPoint = point } };
-        }
+        foreach (var slot in await ChangedAsync(verified, before, cancellation)) before[slot] = verified[slot];
+        return before.IntersectBy(verified.Keys, slot => slot.Key).ToDictionary();
     }
 
     private async Task<RollbackPoint?> OfLastRollAsync(CancellationToken cancellation, bool mustBeKnown = true)
@@ -86,13 +114,18 @@ internal sealed class RollbackPoints(ProvisionedCluster cluster)
         }
     }
 
-    /// <summary>Returns the revision before the roll for each of the given slots, and the current revision for all other slots.</summary>
+    /// <summary>
+    /// Returns the revision before the roll for each of the given slots, and the current revision for the others. Slots that the roll
+    /// added are left out.
+    /// </summary>
     private static Dictionary<string, string> Before(RollRecord roll, Goal goal, SlotSet slots, Dictionary<string, string> current)
     {
         var before = new Dictionary<string, string>(current);
-        foreach (var slot in slots)
+        foreach (var slot in goal.All)
         {
-            if (roll.PreviousOf(slot) is { } previous) before[goal.Slots[slot].Name] = previous.TaskDefinition;
+            var name = goal.Slots[slot].Name;
+            if (roll.PreviousOf(slot) is not { } previous) before.Remove(name);
+            else if (slots.Contains(slot)) before[name] = previous.TaskDefinition;
         }
 
         return before;

@@ -48,9 +48,9 @@ internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
     private async Task AddRollbackPointAsync()
     {
         using var context = new StageContext(lab.Settings, lab.Clock);
-        var history = (await context.Deployed.ReadRecordAsync(CancellationToken.None)).History;
+        var (deployed, history) = await context.Deployed.ReadRecordAsync(CancellationToken.None);
         facts.Add("the history", history.Damage ?? "readable");
-        foreach (var (slot, revision) in history.RollbackPoint?.Revisions.AsEnumerable() ?? [])
+        foreach (var (slot, revision) in deployed.LastChange?.Revisions?.AsEnumerable() ?? [])
             facts.Add($"the rollback point of {slot}", await RevisionAsync(context.EcsCluster, revision));
     }
 

@@ -1,0 +1,96 @@
+using Quorum.Clients.Changes;
+using Quorum.Foundation;
+using Quorum.Running;
+
+namespace Quorum.Cluster.Deployments;
+
+/// <summary>The list of deployments as it was read, with what the next write needs to know.</summary>
+/// <param name="Commit">The value of the SSM parameter <c>roll/deployed-commit</c>.</param>
+internal sealed record StoredRecords(DeploymentRecord Record, LegacyRecord Fields, string? Commit, int Writes)
+{
+    public int NextNumber => (Fields.History?.Last ?? 0) + 1;
+}
+
+/// <summary>Reads and writes the list of deployments. This is the only class that writes the records which older releases read.</summary>
+internal sealed class DeploymentRecords(RecordStore records)
+{
+    private readonly HistoryStore _history = new(records);
+
+    public async Task<StoredRecords> ReadAsync(CancellationToken cancellation)
+    {
+        var text = await records.ReadAsync(RecordName.Deployed, cancellation);
+        var commit = await records.ReadAsync(RecordName.DeployedCommit, cancellation);
+        var fields = text is null ? new() : RecordStore.Parse<LegacyRecord>(text, HistoryStore.Format);
+        if (fields is null) return await WithoutTheFieldsAsync(commit, cancellation);
+
+        fields = AfterOlderReleases(fields, commit);
+        if (fields.History is not { } pointer) return Combined(fields, new(), commit, damage: null);
+        if (await _history.ReadAsync(pointer, cancellation) is { } stored) return Combined(fields, stored, commit, damage: null);
+
+        var other = await _history.SalvageAsync(pointer.Copy, cancellation);
+        var salvaged = other?.History ?? new();
+
+        // The other copy is one write behind, so it may lack the start of an unfinished roll. Rollback then reads roll/record instead.
+        if (fields.Tried is not null && salvaged.RollbackPoint is { IsFinished: true })
+            salvaged = salvaged with { Entries = null, RollbackPoint = null };
+
+        fields = fields with { History = pointer with { Copy = other?.Copy ?? pointer.Copy } };
+        return Combined(fields, salvaged, commit, DamageOf($"{RecordName.History}/{pointer.Copy}", isLost: other is null));
+    }
+
+    /// <param name="commit">The last deployed commit, which is all that releases before 1.3.0 read.</param>
+    public async Task WriteAsync(StoredRecords present, DeploymentRecord next, string? commit, CancellationToken cancellation)
+    {
+        var pointer = await _history.WriteAsync(StoredHistory.Of(next, present.Writes + 1), present.Fields.History, cancellation);
+        var fields = LegacyRecord.Of(next.Deployed) with { History = pointer, Mirrored = present.Fields.Mirrored };
+        var isNewCommit = commit is not null && commit != present.Commit;
+        if (isNewCommit) fields = fields with { Mirrored = [ShortHash.Of(present.Commit ?? ""), ShortHash.Of(commit!)] };
+
+        await records.WriteAsync(RecordName.Deployed, HistoryStore.TextOf(fields), cancellation);
+        if (isNewCommit) await records.WriteAsync(RecordName.DeployedCommit, commit!, cancellation);
+    }
+
+    private async Task<StoredRecords> WithoutTheFieldsAsync(string? commit, CancellationToken cancellation)
+    {
+        if (await _history.SalvageAsync(damaged: null, cancellation) is (var copy, { Entries: { } entries } stored))
+        {
+            var pointer = new HistoryPointer(copy, Chunks: 0, Hash: "", stored.LastNumber());
+            var fields = LegacyRecord.Of(Replay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
+            return Combined(fields, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
+        }
+
+        var lost = Combined(AfterOlderReleases(new(), commit), new(), commit, DamageOf(RecordName.Deployed, isLost: true));
+        return lost with { Record = new(lost.Record.Deployed with { IsDamaged = true }, lost.Record.History) };
+    }
+
+    private static StoredRecords Combined(LegacyRecord fields, StoredHistory stored, string? commit, string? damage)
+    {
+        var entries = stored.Entries ?? stored.Deployments;
+        if (!fields.Repeats(Replay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
+
+        var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damage };
+        return new(new(Replay.Of(entries), history), fields, commit, stored.Writes);
+    }
+
+    /// <summary>
+    /// If a release before 1.3.0 has deployed since the fields were written, uses its commit for the stack, the nodes and
+    /// <c>cluster/</c>. The release numbers stay, because such a release records none.
+    /// </summary>
+    private static LegacyRecord AfterOlderReleases(LegacyRecord fields, string? commit)
+    {
+        if (DeployedCommit.Parse(commit) is null || fields.Mirrored?.Contains(ShortHash.Of(commit!)) == true) return fields;
+
+        return new()
+        {
+            Stack = new(From: commit, Release: fields.Stack?.Release),
+            Nodes = new(From: commit, Release: fields.Nodes?.Release),
+            Definitions = new(From: commit, Release: fields.Definitions?.Release),
+            KeptVersions = fields.KeptVersions,
+            Mirrored = [ShortHash.Of(commit!)],
+        };
+    }
+
+    private string DamageOf(string record, bool isLost) => $"the record {records.ParameterOf(record)} in SSM is damaged, so " + (isLost
+        ? "the earlier deployments are not known. The next deployment begins a new history"
+        : "Quorum uses a copy of the history, which may lack the last update. The next deployment repairs the record");
+}
