@@ -35,6 +35,9 @@ public interface IPack : IStage
             var repository = new NewRepository(RootDirectory, NewFolder);
             var version = await repository.CreateAsync(run.Progress);
             var summary = $"{NewFolder} uses Quorum {version}. No feed has these packages, so commit .nuke/packages with the other files";
+            if (DefaultBranch.Adopt(repository.Folder) is { } branch)
+                summary += $". Pushes to {branch} deploy; if you rename that branch, change deploy.yml and the profiles' gitHubBranch";
+
             var workflows = new CallerWorkflows(repository.Folder);
             var edits = workflows.Edits(source: null);
             foreach (var edit in edits) edit.Apply();

@@ -1,4 +1,5 @@
 using Docker.DotNet;
+using Quorum.Clients.Git;
 using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
@@ -73,11 +74,17 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         return await AnnounceAsync(run, await run.Image.TagAsync(run.Cancellation), outcome);
     }
 
-    private GuardedRun Guarded(CommandRun run, bool isPreview) => new(run)
+    /// <summary>First refuses an incomplete checkout, because the later checks would name only its symptoms.</summary>
+    private GuardedRun Guarded(CommandRun run, bool isPreview)
     {
-        IsPreview = isPreview,
-        Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
-    };
+        var folders = LeadsToTheCluster ? SourceFolders.All(run.Settings) : SourceFolders.OfTheImages(run.Settings);
+        CheckoutReview.Of(run.Context).RequireComplete(folders);
+        return new(run)
+        {
+            IsPreview = isPreview,
+            Removals = LeadsToTheCluster ? new(run.Context, Confirm) { IsPreview = isPreview, SkipsTheStack = SkipsTheStack } : null,
+        };
+    }
 
     /// <summary>
     /// Prints what the deployment will change. Throws if the checkout still has all the changes that a rollback reverted.
@@ -87,7 +94,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
         if (next.Refusal is { } refusal) throw refusal;
 
-        foreach (var change in next.Changes(SkipsTheStack)) run.Output.Say($"change: {change}");
+        foreach (var change in next.Changes(SkipsTheStack).Union(RestartCause.Of(next))) run.Output.Say($"change: {change}");
+
+        // Every command prints this warning at its start. It is repeated for a job's summary, because nobody reads a green job's log.
+        if (Invocation.Current is { IsJob: true } && new Checkout(run.Settings.Root).Refusal() is { } ofGit) outcome = outcome.Warn(ofGit);
         return outcome.Warn(next.Warnings);
     }
 

@@ -1,3 +1,4 @@
+using Quorum.Clients.Git;
 using Quorum.Foundation;
 using Quorum.Input.Settings;
 using Quorum.Provisioning.Pinning;
@@ -47,7 +48,7 @@ public static class GivenSettings
 
     /// <summary>Warns of valid values that probably do not do what the team wants.</summary>
     internal static IEnumerable<string> OfTheProfile(QuorumSettings settings) =>
-        settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings));
+        settings.Consent.InFiles.Concat(SecondLocalFile(settings)).Concat(PulumiVariables.Warnings(settings)).Concat(OfGit(settings));
 
     /// <summary>
     /// Returns warnings about the slots that the checkout configures, but only if the run deploys. Other commands describe the deployed
@@ -78,6 +79,12 @@ public static class GivenSettings
                 .Where(problem => input.Problems.All(reported => reported.Parameter != problem.Parameter));
             return [.. input.Problems, .. more];
         }
+    }
+
+    private static IEnumerable<string> OfGit(QuorumSettings settings)
+    {
+        if (new Checkout(settings.Root).Refusal() is { } refusal)
+            yield return $"{refusal.What}, so Quorum cannot compare it with the deployed commit; {refusal.Remedy}";
     }
 
     private static IEnumerable<string> SecondLocalFile(QuorumSettings settings)

@@ -1,6 +1,7 @@
 using Quorum.Cluster.Deployments;
 using Quorum.Declarations;
 using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
 using Quorum.Images;
 using Quorum.Infra;
 using Quorum.Infra.Config;
@@ -21,9 +22,13 @@ internal sealed class Configuration(QuorumSettings settings)
 
     public QuorumSettings Settings => settings;
 
-    public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(settings);
+    /// <summary>What is missing from each of a commit's folders. Reading a manifest of such a folder throws.</summary>
+    public ILookup<string, Problem>? Unreadable { get; init; }
 
-    public Manifest Stack => field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(settings.Root)]);
+    public IReadOnlyList<Definition> Declared => field ??= ClusterDeclarations.Read(Complete(SourceFolders.Definitions));
+
+    public Manifest Stack =>
+        field ??= new([.. StackSettings(), .. GroupSettings(), .. FileItems.OfInfra(Complete(SourceFolders.Infra).Root)]);
 
     public Manifest Nodes => field ??= NodesOn(PlannedNode.Of(settings.Infra.Slots));
 
@@ -34,11 +39,11 @@ internal sealed class Configuration(QuorumSettings settings)
         field ??= new(Declared.Select(each => (new Item(ItemKind.Definition, $"{each.Id}"), Manifest.HashMark + each.Hash)));
 
     public Manifest Kibana =>
-        field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(settings)] : []);
+        field ??= new(settings.Kibana ? [PinOf(BaseLock.KibanaOf(settings)), .. FileItems.OfKibana(Complete(SourceFolders.Kibana))] : []);
 
     public Manifest Whole => Manifest.Join(Stack, Nodes, Definitions, Kibana);
 
-    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(settings)];
+    private List<(Item, string)> Image => field ??= [.. ImageSettings(), .. FileItems.OfNodes(Complete(SourceFolders.Nodes))];
 
     /// <summary>
     /// Lists the settings and file hashes of the given nodes. The caller supplies the nodes because, if <c>ProvisionInfra</c> is skipped,
@@ -51,6 +56,10 @@ internal sealed class Configuration(QuorumSettings settings)
         var groups = nodes.OrderBy(node => node.Slot, StringComparer.Ordinal).GroupBy(node => node.Group);
         return StackItemsNeedingRoll().Concat(groups.SelectMany(GroupItems));
     }
+
+    public static Item Pin(string product) => new(ItemKind.Setting, $"the pinned base image of {product}");
+
+    private QuorumSettings Complete(string folder) => Problem.Refusal(Unreadable?[folder] ?? []) is { } missing ? throw missing : settings;
 
     /// <summary>Lists the stack settings whose changes take full effect only after a roll.</summary>
     private IEnumerable<(Item, string)> StackItemsNeedingRoll()
@@ -98,7 +107,7 @@ internal sealed class Configuration(QuorumSettings settings)
     private static (Item, string) PinOf(QuorumSettings image)
     {
         var digest = BaseLock.Read(image.Root).DigestOf(image.BaseImage, requirePinned: false);
-        return (new(ItemKind.Setting, $"the pinned base image of {image.Product}"), Manifest.Hash(digest ?? ""));
+        return (Pin(image.Product), Manifest.Hash(digest ?? ""));
     }
 
     private static IEnumerable<(Item, string)> GroupItems(IGrouping<string, PlannedNode> group)

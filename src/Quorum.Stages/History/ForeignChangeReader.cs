@@ -16,6 +16,7 @@ namespace Quorum.History;
 internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
 {
     private readonly PastConfigurations _past = new(context.Settings);
+    private readonly Dictionary<DeployedCommit, Gap?> _gaps = [];
 
     private Deployed Deployed => record.Deployed;
 
@@ -103,7 +104,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (gap.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);
-        return checkout.TipOf(context.Settings.Infra.GitHubBranch) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
+        return checkout.TipOf(MainBranch.Of(context.Settings).Name) is { } tip && tip != checkout.Head() && checkout.LeadsTo(tip);
     }
 
     /// <summary>
@@ -118,6 +119,14 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
     }
 
-    private Gap? GapTo(DeployedCommit? commit) =>
-        commit is null ? null : Gap.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+    private Gap? GapTo(DeployedCommit? commit)
+    {
+        if (commit is null) return null;
+        if (_gaps.TryGetValue(commit, out var known)) return known;
+
+        var gap = Gap.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+        if (gap is not null && MainBranch.Of(context.Settings).NamingAdvice is { } naming)
+            gap = gap with { Remedy = Remedy.Join([naming, gap.Remedy]) };
+        return _gaps[commit] = gap;
+    }
 }

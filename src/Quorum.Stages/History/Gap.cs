@@ -43,6 +43,8 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         var head = checkout.Head();
         if (head is null)
         {
+            if (checkout.Refusal() is { } refusal) return OfRefusal(refusal);
+
             return isMainsWorkflow
                 ? null
                 : PossiblyOlder(
@@ -76,11 +78,19 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 
         // On a workstation, the deployed commit may just not have been fetched. A workflow fetches everything, so there a missing commit
         // means that the history was rewritten.
-        return new($"this checkout does not contain {named}", UpdateAdvice())
+        var diverged = new Gap($"this checkout does not contain {named}", UpdateAdvice()) { WasAskedBefore = !isMainsWorkflow };
+        return fork is not null || isMainsWorkflow ? diverged.Searching(checkout, fork) : diverged;
+
+        // Container jobs often run where git refuses to work. They are trusted as long as only commits of the main branch are deployed.
+        Gap? OfRefusal(Problem cause)
         {
-            Since = fork is not null ? [.. checkout.Changes(fork), fork] : isMainsWorkflow ? checkout.Changes(after: null) : [],
-            WasAskedBefore = !isMainsWorkflow,
-        };
+            var hasForeignEdits = isMainsWorkflow ? deployed.EditedIn is not null : !deployed.HasItsEditsIn(root);
+            var mayBeAHotfix = hasForeignEdits || deployed.Base is not null;
+            if (isMainsWorkflow && !mayBeAHotfix) return null;
+
+            var why = $"{cause.What}, so Quorum cannot tell whether it includes {named}";
+            return new(why, cause.Remedy.Then($"then {then}")) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = !mayBeAHotfix };
+        }
 
         // With a detached HEAD, git pull does not work.
         string UpdateAdvice() => (isMainsWorkflow, isOfMain, checkout.IsOnABranch()) switch
@@ -103,12 +113,21 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
             : $"have the deployed changes committed and pushed (options go in the profile), get them (git pull), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
         var why = $"it could undo changes that are deployed but not in git. "
-            + $"The last deployment ran from {whose} at commit {deployed.Commit}, with uncommitted edits or command-line options";
-        return new(why, fix)
+            + $"The last deployment ran from {whose} at commit {deployed.Commit}, with uncommitted edits or command-line options "
+            + "(ignored files and environment variables count too)";
+        return new Gap(why, fix) { WasAskedBefore = !isMainsWorkflow, IsOfOwnEdits = areOwn }.Searching(checkout, deployed.Newest.Id);
+    }
+
+    /// <param name="first">The oldest commit to search, or null for the whole history.</param>
+    private Gap Searching(Checkout checkout, string? first)
+    {
+        var changes = checkout.Changes(after: first, most: Checkout.MaxCommits + 1);
+        var limit = $". Quorum searched only the newest {Checkout.MaxCommits} commits that changed the cluster's files, "
+            + "so an older one may have the deployed changes";
+        return this with
         {
-            Since = [.. checkout.Changes(deployed.Newest.Id), deployed.Newest.Id],
-            WasAskedBefore = !isMainsWorkflow,
-            IsOfOwnEdits = areOwn,
+            What = changes.Length > Checkout.MaxCommits ? What + limit : What,
+            Since = [.. changes.Take(Checkout.MaxCommits).Append(first).OfType<string>()],
         };
     }
 }

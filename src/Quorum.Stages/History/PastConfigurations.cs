@@ -5,28 +5,46 @@ using Quorum.Settings;
 
 namespace Quorum.History;
 
-/// <summary>Reads the configuration of earlier commits. Each commit is exported to a temporary folder on first use.</summary>
+/// <summary>Reads the configuration of commits. They take turns in one temporary folder, so results must not be lazy.</summary>
 internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
 {
-    private static readonly string[] Folders = [".nuke", "cluster", "images", "infra"];
+    private static readonly string[] Folders = [SourceFolders.Infra, SourceFolders.Definitions, SourceFolders.Nodes, SourceFolders.Kibana];
 
-    private readonly Checkout _checkout = new(settings.Root);
-    private readonly Dictionary<string, Configuration?> _commits = [];
-    private DirectoryInfo? _folder;
+    private readonly Dictionary<string, (CommitListing Files, Configuration Configuration)> _commits = [];
+    private CommitFolder? _folder;
+
+    /// <summary>Whether to read what a commit declares by itself, without this run's options and environment variables.</summary>
+    public bool IgnoresOverrides { get; init; }
 
     /// <returns>Null if the clone lacks the commit, or if the commit's files are invalid for this Quorum release.</returns>
     public T? Read<T>(string commit, Func<Configuration, T> part)
         where T : class
     {
-        if (!_commits.TryGetValue(commit, out var configuration)) _commits[commit] = configuration = Export(commit);
-
         try
         {
-            return configuration is null ? null : part(configuration);
+            return Require(commit, part);
         }
         catch (StageException)
         {
             return null;
+        }
+    }
+
+    /// <exception cref="StageException">This part of the commit cannot be read.</exception>
+    public T Require<T>(string commit, Func<Configuration, T> part)
+    {
+        try
+        {
+            if (_commits.TryGetValue(commit, out var known)) _folder!.Fill(known.Files);
+            else _commits[commit] = known = Export(commit);
+
+            return part(known.Configuration);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The folder may be half written, so the next commit gets a new one.
+            Dispose();
+            throw new StageException(error.Message, "", error);
         }
     }
 
@@ -41,19 +59,52 @@ internal sealed class PastConfigurations(QuorumSettings settings) : IDisposable
     public Manifest? ManifestOf(DeployedPart? deployed, DeploymentHistory history, Func<Configuration, Manifest> part) =>
         history.ManifestOf(deployed) ?? (deployed?.Commit is { EditedIn: null } commit ? Read(commit.Id, part) : null);
 
-    public void Dispose() => _folder?.Delete(recursive: true);
-
-    private Configuration? Export(string commit)
+    /// <summary>Returns the settings that this run has with the parameters files of another folder.</summary>
+    /// <exception cref="StageException">Those files are invalid.</exception>
+    public static QuorumSettings SettingsIn(string root, QuorumSettings settings, bool ignoresOverrides)
     {
-        if (_checkout.TimeOf(commit) is null) return null;
-
         // Settings that were created in code do not come from a file, so they are the same for every commit.
-        var then = settings.Origin is null ? settings : settings.Origin.WithFiles(path => _checkout.Show(commit, path));
-        if (then is null) return null;
+        var then = settings.Origin is null ? settings : settings.Origin.WithFiles(ReadFile, ignoresOverrides);
+        if (then is null) throw new StageException($"its parameters files for the profile {settings.Profile} are missing or invalid", "");
 
-        _folder ??= Directory.CreateTempSubdirectory("quorum-commits-");
-        var root = _folder.CreateSubdirectory(commit).FullName;
-        foreach (var folder in Folders) _checkout.Export(commit, folder, root);
-        return new(then with { Root = root });
+        if (ignoresOverrides) then = then with { AccountId = settings.AccountId, Region = settings.Region };
+        return then with { Root = root };
+
+        string? ReadFile(string path)
+        {
+            var file = Path.Combine(root, Path.GetRelativePath(settings.Root, path));
+            return File.Exists(file) ? File.ReadAllText(file) : null;
+        }
+    }
+
+    public void Dispose()
+    {
+        _folder?.Dispose();
+        _folder = null;
+        _commits.Clear();
+    }
+
+    private (CommitListing, Configuration) Export(string commit)
+    {
+        var top = GitPaths.TopOf(settings.Root) ?? throw new StageException("this folder is not in a git repository", "");
+        var prefix = GitPaths.Relative(top, GitPaths.Real(settings.Root));
+        var target = _folder ??= new(top);
+        var files = target.List(commit);
+
+        var profiles = $"{prefix}/{SourceFolders.Profiles}";
+        foreach (var name in files.NamesIn(profiles).Where(SourceFolders.IsProfile)) files.Add($"{profiles}/{name}", followsLinks: false);
+
+        var missing = new List<(string Folder, MissingContent Content)>();
+        foreach (var folder in Folders)
+        {
+            var unavailable = files.Add($"{prefix}/{folder}", followsLinks: folder == SourceFolders.Definitions);
+            missing.AddRange(unavailable.Select(each => (folder, new MissingContent(target.At(each.Path), each.Kind))));
+        }
+
+        target.Fill(files);
+        var root = target.At(prefix);
+        var needed = missing.Where(each => SourceFolders.Needs(root, each.Folder, each.Content));
+        var unreadable = needed.ToLookup(each => each.Folder, each => each.Content.Describe(root));
+        return (files, new Configuration(SettingsIn(root, settings, IgnoresOverrides)) { Unreadable = unreadable });
     }
 }

@@ -58,6 +58,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
     public async Task<List<ForeignChanges>> ReadChangesAsync(CancellationToken cancellation, bool onlyTheStack = false)
     {
+        Review(onlyTheStack ? SourceFolders.OfTheStack : SourceFolders.All(context.Settings));
         using var reader = await ReaderAsync(cancellation);
         var stack = await reader.OfStackAsync(cancellation);
         if (onlyTheStack) return stack;
@@ -108,8 +109,16 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
             context.Journal.BeginLoginsAsync(DeclaredContent, changes, reader.LacksEarlierLogins, cancellation);
     }
 
+    private void Review(params string[] folders)
+    {
+        var review = CheckoutReview.Of(context);
+        review.RequireComplete(folders);
+        review.CompareWithCommit();
+    }
+
     private async Task RequireListedAsync(ProvisionedCluster cluster, CancellationToken cancellation)
     {
+        Review(SourceFolders.Definitions);
         using var reader = await ReaderAsync(cancellation);
         if (Judge.LateRefusal(await reader.OfDefinitionsAsync(cluster, cancellation), context.ListedRemovals) is { } refusal) throw refusal;
     }

@@ -46,6 +46,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         // Discard the cached configuration, because the context may be reused from an earlier run, and files may have changed since.
         context.Forget<Configuration>();
+        context.Forget<CheckoutReview>();
     }
 
     /// <summary>Whether each command only reports what it would do, without changing anything.</summary>

@@ -78,7 +78,7 @@ public sealed record BuildContext(
                 .Select(name => Entry(new FileInfo(Path.Combine(folder, name)), name, hold: true));
             found.Sort((one, other) => string.CompareOrdinal(one.Path, other.Path));
             var steps = File.Exists(dockerfile) ? WithLf(dockerfile).Head(int.MaxValue) : [];
-            return new(folder, steps, found, [.. control]);
+            return new(folder, steps, CloneView.Of(folder, found, new(Encoding.UTF8.GetString(steps))), [.. control]);
 
             void Walk(DirectoryInfo parent, string prefix)
             {
@@ -164,7 +164,7 @@ public sealed record BuildContext(
         if (item.LinkTarget is { } target) return new(path, ContextKind.Link, false, target.Replace('\\', '/'), []);
         if (item is DirectoryInfo) return new(path, ContextKind.Folder, false, "", []);
         var content = WithLf(item.FullName);
-        // Windows has no execute bit. There a file counts as executable when it begins with "#!", as every script here does.
+        // Windows has no execute bit. Unless git knows better, a file there counts as executable when it begins with "#!".
         var executable = OperatingSystem.IsWindows() ? content.StartsWith("#!"u8) : item.UnixFileMode.HasFlag(UnixFileMode.UserExecute);
         return new(path, ContextKind.File, executable, "", hold ? new FileContent(content.Head(int.MaxValue)) : content);
     }

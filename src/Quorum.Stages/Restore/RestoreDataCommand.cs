@@ -81,7 +81,7 @@ internal sealed record RestoreDataCommand(
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var declarations = ReplacesState ? new ClusterDeclarations(run.Context) : null;
+        var declarations = ReplacesState && MissingFiles(run) is null ? new ClusterDeclarations(run.Context) : null;
 
         try
         {
@@ -105,7 +105,7 @@ internal sealed record RestoreDataCommand(
             var outcome = await new StateRestore(session).RestartKibanaOnFailureAsync(plans.First, async () =>
             {
                 var restored = await RestoreAsync(session, inPlace, plans);
-                return declarations is null ? restored : await PutBackAsync(run, cluster, declarations, restored);
+                return ReplacesState ? await PutBackAsync(run, cluster, declarations, restored) : restored;
             });
 
             // ILM gets the indices last: they are verified, and cluster/ has replaced the snapshot's policies.
@@ -143,13 +143,21 @@ internal sealed record RestoreDataCommand(
     private static async Task<ElasticsearchClient> AdminAsync(CommandRun run) =>
         await (await run.ClusterAsync()).ClientAsync(ClusterUse.Admin, run.Cancellation);
 
+    private static Problem? MissingFiles(CommandRun run) => CheckoutReview.Of(run.Context).Missing(SourceFolders.Definitions);
+
     /// <summary>
     /// Applies the definitions in <c>cluster/</c>. An outdated checkout is not applied, because it could remove users that a colleague has
-    /// added. The restore then prints a warning instead of failing.
+    /// added. The restore then prints a warning instead of failing, as it does if the folder is incomplete.
     /// </summary>
     private static async Task<StageOutcome> ApplyFolderAsync(
-        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
     {
+        if (declarations is null)
+        {
+            var missing = MissingFiles(run)!;
+            return outcome.Warn($"cluster/ was not applied, because {missing.What}", missing.Remedy.Then($"then {Advice.Deploy}"));
+        }
+
         try
         {
             var guard = new RemovalGuard(run.Context, confirm: null) { Command = Advice.Deploy };
@@ -164,7 +172,7 @@ internal sealed record RestoreDataCommand(
     }
 
     private static async Task<StageOutcome> PutBackAsync(
-        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations declarations, StageOutcome outcome)
+        CommandRun run, ProvisionedCluster cluster, ClusterDeclarations? declarations, StageOutcome outcome)
     {
         // The restored state may lack Quorum's users, the definitions from cluster/, and Kibana's service token.
         outcome = await new OwnUsers(cluster, run.Progress).RequireAsync(outcome, run.Cancellation);

@@ -53,6 +53,7 @@ internal sealed partial class CallerWorkflows
             var text = File.ReadAllText(file);
             var calls = CallsForThisCluster(file, text);
             called.UnionWith(calls.Select(call => call.Workflow));
+            if (calls.Count > 0 && DefaultBranch.Warning(_root, file, text) is { } neverStarts) Warnings.Add(neverStarts);
 
             var edited = WithChanges(file, WithGates(file, WithCommits(text, calls, source)), source, edits);
             if (edited != text) edits.Add(new("updated", file, edited));

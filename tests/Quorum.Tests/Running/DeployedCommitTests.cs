@@ -94,9 +94,11 @@ public sealed class DeployedCommitTests : IDisposable
 
         _folder.Write("ours/search/cluster/users.json", "edited");
         Assert.True(search.IsDirty());
-        Assert.Equal("{}", search.Show(search.Head()!, _folder["ours/search/cluster/users.json"]));
-        search.Export(search.Head()!, "cluster", _folder.Path);
-        Assert.Equal("{}", File.ReadAllText(_folder["cluster/users.json"]));
+        using var committed = new CommitFolder(Ours);
+        var files = committed.List(search.Head()!);
+        files.Add("search/cluster", followsLinks: true);
+        committed.Fill(files);
+        Assert.Equal("{}", File.ReadAllText(committed.At("search/cluster/users.json")));
     }
 
     /// <summary>

@@ -1,8 +1,4 @@
-using System.ComponentModel;
-using System.Diagnostics;
-using System.Formats.Tar;
 using System.Globalization;
-using System.Text;
 using Quorum.Foundation;
 
 namespace Quorum.Clients.Git;
@@ -11,16 +7,26 @@ namespace Quorum.Clients.Git;
 internal sealed class Checkout(string root)
 {
     /// <summary>The maximum number of commits to search. Only commits that changed a deployed folder, such as infra/, count.</summary>
-    private const int MaxCommits = 50;
-
-    /// <summary>The maximum number of paths in one git command, because Windows limits the length of a command line.</summary>
-    private const int MaxPathsPerCall = 100;
+    public const int MaxCommits = 50;
 
     /// <summary>The folders that affect a deployment. Other folders in the repository may belong to other teams.</summary>
     private static readonly string[] OwnFolders = [".nuke", "build", "cluster", "images", "infra"];
 
     /// <summary>Returns the full id of HEAD, or null if git is not installed or there is no repository or commit.</summary>
     public string? Head() => RunGit("rev-parse", "--verify", "--quiet", "HEAD");
+
+    /// <summary>Returns why git refuses to read this repository. Null if git reads it, or if there is no git or no repository.</summary>
+    public Problem? Refusal()
+    {
+        if (GitPaths.TopOf(root) is not { } top) return null;
+        if (GitProgram.Run(root, ["rev-parse", "--git-dir"], Stream.Null) is not { ExitCode: not 0, Errors: var errors }) return null;
+
+        var folder = Invocation.Quoted(top.Replace(Path.DirectorySeparatorChar, '/'));
+        var trust = $"if another user owns the folder, trust it: git config --global --add safe.directory {folder}";
+        var isWorktree = File.Exists(Path.Combine(top, GitPaths.DotGit));
+        var fix = isWorktree ? $"check that the repository which {folder}/.git names is available; {trust}" : trust;
+        return Problem.Warning($"git refuses to read this repository ({errors.Split('\n')[0].Trim()})", fix);
+    }
 
     /// <summary>
     /// Returns whether a deployed folder, such as cluster/ or infra/, has uncommitted changes. Untracked files count unless git ignores
@@ -44,7 +50,17 @@ internal sealed class Checkout(string root)
     public bool HasChangesOf(string commit, string other, string folder) =>
         IsId(commit) && IsId(other) && (IsAncestor(other, commit) || RunGit("diff", "--quiet", commit, other, "--", folder) is not null);
 
-    public bool IsOnABranch() => RunGit("symbolic-ref", "--quiet", "HEAD") is not null;
+    public bool IsOnABranch() => CurrentBranch() is not null;
+
+    public string? CurrentBranch() => RunGit("symbolic-ref", "--quiet", "--short", "HEAD");
+
+    /// <summary>Returns origin's default branch. If the clone does not record it, returns main or master if there is one.</summary>
+    public string? DefaultBranch() => RunGit("symbolic-ref", "--quiet", "refs/remotes/origin/HEAD") is { } name
+        ? name.Split('/', 4)[^1]
+        : Array.Find(["main", "master"], HasBranch);
+
+    public bool HasBranch(string name) =>
+        RunGit("for-each-ref", "--count=1", $"refs/heads/{name}", $"refs/remotes/origin/{name}") is [_, ..];
 
     /// <summary>Returns the committer's time in seconds since 1970, or null for a commit that the clone lacks.</summary>
     public long? TimeOf(string commit) =>
@@ -77,9 +93,13 @@ internal sealed class Checkout(string root)
 
     /// <summary>Returns the commits in HEAD's history that changed the cluster's files, newest first.</summary>
     /// <param name="after">Excludes this commit and its ancestors. Null excludes nothing.</param>
-    public string[] Changes(string? after) =>
-        Lines(RunGit(
-            ["rev-list", "--full-history", $"--max-count={MaxCommits}", after is null ? "HEAD" : $"{after}..HEAD", "--", .. OwnFolders]));
+    public string[] Changes(string? after, int most = MaxCommits)
+    {
+        // Without --simplify-merges, each merge of an unrelated branch counts if the branch began before a change of these files.
+        var range = after is null ? "HEAD" : $"{after}..HEAD";
+        string[] paths = [.. OwnFolders, .. LinkTargets().Take(GitProgram.MaxPathsPerCall)];
+        return Lines(RunGit(["rev-list", "--full-history", "--simplify-merges", $"--max-count={most}", range, "--", .. paths]));
+    }
 
     /// <summary>
     /// Returns a short hash of the cluster's files in a commit. The hash stays the same after a squash or rebase that does not change these
@@ -96,7 +116,7 @@ internal sealed class Checkout(string root)
         var untracked = Paths(["ls-files", "-z", "--others", "--exclude-standard", "--", .. OwnFolders]);
         var paths = ChangedBetween("HEAD").Union(untracked).Order(StringComparer.Ordinal).ToList();
         var present = paths.Where(path => File.Exists(Path.Combine(root, path)));
-        var blobs = present.Chunk(MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["hash-object", "--", .. chunk])));
+        var blobs = present.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["hash-object", "--", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
     }
 
@@ -105,30 +125,8 @@ internal sealed class Checkout(string root)
     {
         var paths = ChangedBetween(from, to).Order(StringComparer.Ordinal).ToList();
         var present = ChangedBetween("--diff-filter=d", from, to).Order(StringComparer.Ordinal).Select(path => $"{to}:./{path}");
-        var blobs = present.Chunk(MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["rev-parse", .. chunk])));
+        var blobs = present.Chunk(GitProgram.MaxPathsPerCall).SelectMany(chunk => Lines(RunGit(["rev-parse", .. chunk])));
         return ShortHash.Of(paths.Concat(blobs));
-    }
-
-    /// <summary>Returns the content of a file at a commit, or null if the commit does not contain the file.</summary>
-    /// <param name="path">A full path in the checkout.</param>
-    public string? Show(string commit, string path) => RunGit("show", $"{commit}:./{Path.GetRelativePath(root, path).Replace('\\', '/')}");
-
-    /// <summary>Extracts a folder from a commit into the target directory. Does nothing if the commit lacks the folder.</summary>
-    public void Export(string commit, string folder, string target)
-    {
-        var archive = Path.Combine(target, $"{folder}.tar");
-        if (RunGit("archive", "--format=tar", $"--output={archive}", commit, "--", folder) is null) return;
-
-        // Only regular files are extracted, because writing through a link could change files outside the target directory.
-        using var entries = new TarReader(File.OpenRead(archive));
-        while (entries.GetNextEntry() is { } entry)
-        {
-            if (entry.EntryType != TarEntryType.RegularFile || entry.Name.Split('/').Contains("..")) continue;
-
-            var file = Path.Combine(target, entry.Name);
-            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            entry.ExtractToFile(file, overwrite: true);
-        }
     }
 
     /// <summary>Abbreviates a commit id for display.</summary>
@@ -145,36 +143,25 @@ internal sealed class Checkout(string root)
     private string[] ChangedBetween(params string[] sides) =>
         Paths(["--no-optional-locks", "diff", "-z", "--name-only", "--no-renames", "--relative", .. sides, "--", .. OwnFolders]);
 
-    private string[] Paths(string[] arguments) => RunGit(arguments)?.Split('\0', StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private string[] Paths(string[] arguments) => GitProgram.Records(root, arguments);
+
+    /// <summary>Returns the paths in this repository to which links in the deployed folders lead.</summary>
+    private IEnumerable<string> LinkTargets()
+    {
+        if (GitPaths.TopOf(root) is not { } top) return [];
+
+        var real = GitPaths.Real(root);
+        return from entry in GitIndex.Under(top, OwnFolders.Select(folder => Path.Combine(real, folder)))
+               where entry.Mode == GitMode.Link
+               let target = GitPaths.Real(entry.Path)
+               where GitPaths.IsWithin(top, target)
+               let repository = GitPaths.TopOf(target)!
+               select GitPaths.Relative(real, repository == top ? target : repository);
+    }
 
     private bool IsAncestor(string earlier, string later) =>
         RunGit("merge-base", "--is-ancestor", earlier, later) is not null;
 
     /// <returns>The output of git, or null if git failed or is not installed.</returns>
-    private string? RunGit(params string[] arguments)
-    {
-        var start = new ProcessStartInfo("git", arguments)
-        {
-            WorkingDirectory = root,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            StandardOutputEncoding = Encoding.UTF8,
-        };
-        try
-        {
-            using var git = Process.Start(start)!;
-
-            // Drain stderr so that git does not block on a full pipe. A dedicated thread is used because the thread pool may be exhausted.
-            var warnings = new Thread(() => git.StandardError.ReadToEnd());
-            warnings.Start();
-            var printed = git.StandardOutput.ReadToEnd();
-            warnings.Join();
-            git.WaitForExit();
-            return git.ExitCode == 0 ? printed.Trim() : null;
-        }
-        catch (Win32Exception)
-        {
-            return null;
-        }
-    }
+    private string? RunGit(params string[] arguments) => GitProgram.Read(root, arguments);
 }

@@ -18,6 +18,9 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>This run's entry in the history. It is null until the run has recorded a step.</summary>
     public HistoryEntry? Entry { get; private set; }
 
+    /// <summary>Whether this run may deploy something that its commit does not declare, although git shows no such edit.</summary>
+    public bool DiffersFromCommit { get; set; }
+
     private static string Who
     {
         get
@@ -47,7 +50,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     /// <summary>Describes a part of the cluster as deployed from this checkout. Outside a git repository, the commit stays.</summary>
     public DeployedPart Own(string content, Manifest? manifest, DeployedPart? before)
     {
-        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit);
+        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), before?.Commit, DiffersFromCommit);
         return new(content, commit?.ToString() ?? before?.From, QuorumRelease.Own) { Manifest = Keep(manifest) };
     }
 
@@ -120,7 +123,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     {
         if (stored.Record.History.Deployments is []) entry = entry.Listing("the first deployment on record");
 
-        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings));
+        var commit = DeployedCommit.Of(settings.Root, MainBranch.Of(settings), differs: DiffersFromCommit);
         return entry with { Number = stored.NextNumber, From = commit?.ToString() };
     }
 

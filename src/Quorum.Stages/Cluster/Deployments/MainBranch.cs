@@ -1,4 +1,7 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Git;
 using Quorum.Foundation;
+using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Cluster.Deployments;
@@ -10,15 +13,35 @@ namespace Quorum.Cluster.Deployments;
 /// <param name="variable">Reads an environment variable.</param>
 internal sealed class MainBranch(string name, string root, Func<string, string?> variable)
 {
+    private const string Usual = "main", Former = "master", Heads = "refs/heads/";
+
+    private readonly Checkout _checkout = new(root);
+
     public static MainBranch Of(QuorumSettings settings) => new(
         settings.Infra.GitHubBranch, settings.Root, Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable);
 
-    public string Name => name;
+    /// <summary>The option gitHubBranch. While that has its default, master takes the place of a main that does not exist.</summary>
+    public string Name => field ??= name == Usual && !_checkout.HasBranch(Usual) && DefaultBranch() == Former ? Former : name;
 
-    public bool IsCheckedOut => IsWorkflowsCheckout && variable("GITHUB_REF") == $"refs/heads/{name}";
+    public bool IsCheckedOut => IsWorkflowsCheckout && IsMain(JobsBranch);
+
+    /// <summary>The commit that GitHub reports for a job.</summary>
+    public string? JobsCommit => variable("GITHUB_SHA");
+
+    /// <summary>Advice for a refused run if gitHubBranch may name the wrong branch, and otherwise null.</summary>
+    public string? NamingAdvice
+    {
+        get
+        {
+            var mayBeWrong = IsWorkflowsCheckout
+                ? !IsCheckedOut && !IsPreviewed
+                : !_checkout.HasBranch(Name) && _checkout.Head() is not null;
+            return mayBeWrong ? $"if your main branch is not named {Name}, set gitHubBranch in the profile's InfraOptions" : null;
+        }
+    }
 
     /// <summary>True in a pull request against the main branch, where the checkout is the result of the merge.</summary>
-    public bool IsPreviewed => IsWorkflowsCheckout && variable("GITHUB_BASE_REF") == name;
+    public bool IsPreviewed => IsWorkflowsCheckout && IsMain(variable("GITHUB_BASE_REF"));
 
     /// <summary>True if the build runs inside a workflow's workspace, rather than in a separate clone that a step has created.</summary>
     public bool IsWorkflowsCheckout
@@ -31,5 +54,20 @@ internal sealed class MainBranch(string name, string root, Func<string, string?>
             var below = Path.GetRelativePath(workspace, root);
             return !below.StartsWith("..", StringComparison.Ordinal) && !Path.IsPathRooted(below);
         }
+    }
+
+    private string? JobsBranch =>
+        variable("GITHUB_REF") is { } full && full.StartsWith(Heads, StringComparison.Ordinal) ? full[Heads.Length..] : null;
+
+    private bool IsMain(string? branch) => branch == name || (branch == Former && Name == Former);
+
+    private string? DefaultBranch()
+    {
+        var file = IsWorkflowsCheckout ? variable("GITHUB_EVENT_PATH") : null;
+        var started = File.Exists(file) ? RecordStore.Parse<JsonObject>(File.ReadAllText(file), JsonFormats.Strict) : null;
+        if (started?["repository"] is JsonObject repository && repository["default_branch"] is { } reported) return $"{reported}";
+
+        // A shallow clone has only one branch, which says nothing about the others.
+        return _checkout.IsShallow() ? null : _checkout.DefaultBranch();
     }
 }

@@ -68,7 +68,7 @@ internal sealed class ClusterComparison(StageContext context, PlannedCheckout ch
             Removals = [.. Removals.OfStack(state.Graph, context.Settings.Infra), .. ofDefinitions ?? []],
             WayBack = await guard.DescribeRevertAsync(cancellation),
             Others = [.. expiries.Effects(changesFolder: declared.Changes)],
-            Differences = next.Changes(),
+            Differences = [.. next.Changes().Union(RestartCause.Of(next))],
             Problems = [.. problems, .. warnings.Select(warning => Problem.Warning(warning))],
             Notes = [.. declared.Notes, .. roll.Notes],
             Basis = guarded.Unchecked is [] ? null : $"Not checked: {string.Join("; ", guarded.NotChecked)}.",

@@ -1,5 +1,6 @@
 using Quorum.Clients.Git;
 using Quorum.Foundation;
+using Quorum.History;
 using Quorum.Pipeline;
 using Quorum.Reporting;
 using Quorum.Running;
@@ -19,6 +20,7 @@ internal sealed record PlanCommand(string Root, string? Since) : View
 
     protected override async Task ShowAsync(CommandRun run)
     {
+        CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
         var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));

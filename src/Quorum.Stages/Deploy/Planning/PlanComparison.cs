@@ -53,10 +53,17 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"be the first deployment with Quorum {QuorumRelease.Own}")],
             Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
             Basis = Basis(),
-            Differences = _earlier.Manifest is null
-                ? []
-                : StageException.Few([.. Manifest.FromStored(_earlier.Manifest).Describe(Manifest.FromStored(kept.Manifest!))]),
+            Differences = DifferencesTo(kept),
         };
+    }
+
+    private IReadOnlyList<string> DifferencesTo(KeptPlan now)
+    {
+        if (_earlier.Manifest is null) return [];
+
+        var (earlier, next) = (Manifest.FromStored(_earlier.Manifest), Manifest.FromStored(now.Manifest!));
+        var cause = now.Tag == _earlier.Tag ? [] : RestartCause.OfNewImage(earlier, next, _earlier.Release);
+        return StageException.Few([.. earlier.Describe(next), .. cause]);
     }
 
     private IEnumerable<Removal> OfDefinitions(KeptPlan now)

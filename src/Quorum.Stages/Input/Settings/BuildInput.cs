@@ -20,8 +20,11 @@ public sealed record BuildInput(
     /// <summary>Whether the command line contains <c>--help all</c>.</summary>
     public bool WantsAllHelp { get; init; }
 
-    /// <summary>Parses the same command line and environment variables again, but with a different set of parameter files.</summary>
-    internal Func<Func<string, string?>, BuildInput>? WithFiles { get; init; }
+    /// <summary>
+    /// Parses the same command line and environment variables again, but with a different set of parameter files. The parameters in the
+    /// second argument are read only from those files.
+    /// </summary>
+    internal Func<Func<string, string?>, string[], BuildInput>? WithFiles { get; init; }
 
     public string Profile => Items(BuildShape.Profile) is [.., var last] ? last : "local";
 

@@ -9,7 +9,9 @@ namespace Quorum.Settings;
 /// </summary>
 public static class InputReader
 {
-    public static BuildInput Read(BuildShape build, InputSources sources)
+    public static BuildInput Read(BuildShape build, InputSources sources) => Read(build, sources, onlyFromFiles: []);
+
+    private static BuildInput Read(BuildShape build, InputSources sources, string[] onlyFromFiles)
     {
         var problems = new List<InputProblem>();
         var values = new List<GivenValue>();
@@ -23,6 +25,8 @@ public static class InputReader
             if (environment.Read(parameter) is { } value) Take(value);
         }
 
+        values.RemoveAll(value => onlyFromFiles.Contains(value.Parameter.Name));
+
         var root = RootOf(Given(BuildShape.Root), sources, problems);
         var files = root is null ? [] : FilesOf(root, Given(BuildShape.Profile), sources, problems);
         foreach (var value in files.SelectMany(file => file.Read(build, problems)))
@@ -33,7 +37,7 @@ public static class InputReader
         return new(root ?? sources.WorkingFolder, values, environment.Others(), problems)
         {
             WantsAllHelp = commandLine.WantsAllHelp,
-            WithFiles = readFile => Read(build, sources with { ReadFile = readFile }),
+            WithFiles = (readFile, names) => Read(build, sources with { ReadFile = readFile }, names),
         };
 
         GivenValue? Given(string name) => values.Find(value => value.Parameter.Name == name);

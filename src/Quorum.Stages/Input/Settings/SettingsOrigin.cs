@@ -21,15 +21,22 @@ internal sealed class SettingsOrigin(BuildInput input, Func<BuildInput, QuorumSe
         ? FileOf("Allow")
         : FileOf(input.Of(InfraOptions.Parameter).FirstOrDefault(HasAllow));
 
+    /// <summary>Returns the settings as the run's input gave them, before any command adjusted them.</summary>
+    public QuorumSettings AsGiven() => read(input);
+
     /// <summary>
     /// Returns the settings that the same command line produces with different parameters files, or null if those files are invalid.
     /// </summary>
     /// <param name="readFile">Returns a file's text by its full path, or null.</param>
-    public QuorumSettings? WithFiles(Func<string, string?> readFile)
+    /// <param name="ignoresOverrides">Whether to ignore options and variables that change the cluster's configuration. Those that only
+    /// select the cluster, such as its account and region, always apply.</param>
+    public QuorumSettings? WithFiles(Func<string, string?> readFile, bool ignoresOverrides)
     {
+        var shaping = Setting.All.Where(setting => setting.Carry == Carry.Shape).Select(setting => setting.Parameter);
+        string[] onlyFromFiles = ignoresOverrides ? [.. shaping, InfraOptions.Parameter] : [];
         try
         {
-            return input.WithFiles?.Invoke(readFile) is { Problems: [] } other ? read(other) : null;
+            return input.WithFiles?.Invoke(readFile, onlyFromFiles) is { Problems: [] } other ? read(other) : null;
         }
         catch (StageException)
         {

@@ -1,0 +1,96 @@
+using Quorum.Clients.Git;
+using Quorum.Cluster.Deployments;
+using Quorum.Declarations.Deploying;
+using Quorum.Foundation;
+using Quorum.Pipeline;
+
+namespace Quorum.History;
+
+/// <summary>Checks once in a run that the checkout is complete, and whether deploying it counts as deploying its commit.</summary>
+internal sealed class CheckoutReview(StageContext context)
+{
+    private const int PathsNamed = 10;
+
+    private readonly Dictionary<string, List<Problem>> _problems = [];
+    private bool _isCompared;
+
+    private string Root => context.Settings.Root;
+
+    public static CheckoutReview Of(StageContext context) => context.Part(() => new CheckoutReview(context));
+
+    /// <exception cref="HeldBackException">Content of these folders is missing.</exception>
+    public void RequireComplete(string[] folders)
+    {
+        if (Missing(folders) is not { } missing) return;
+
+        var remedy = missing.Remedy.Then($"then {Advice.Again}");
+        throw new HeldBackException($"This checkout cannot be deployed, because {missing.What}", remedy) { IsIncomplete = true };
+    }
+
+    /// <returns>What these folders lack, as a clause that can follow the word "because". Null if they are complete.</returns>
+    public Problem? Missing(params string[] folders)
+    {
+        var problems = folders.SelectMany(ProblemsOf).DistinctBy(problem => problem.What).ToList();
+        if (problems is []) return null;
+
+        var lines = string.Concat(problems.Take(PathsNamed).Select(problem => $"\n  {problem.What}"));
+        if (problems.Count > PathsNamed) lines += $"\n  and {problems.Count - PathsNamed} more";
+
+        var remedy = Remedy.Join(problems.Select(problem => problem.Remedy).DistinctBy(fix => fix.ToString()));
+        if (Invocation.Current is { IsJob: true }) remedy = remedy.Then($"for a job's checkout, see {Advice.Docs("workflows")}");
+        return new($"some files cannot be read:{lines}", remedy);
+    }
+
+    /// <summary>Has this run recorded as edited if it does not deploy what its commit declares, and says why.</summary>
+    public void CompareWithCommit()
+    {
+        if (_isCompared) return;
+
+        _isCompared = true;
+        var why = CommitComparison.WhyEdited(context.Settings);
+        context.Deployed.DiffersFromCommit = why is not null;
+        if (why is null) return;
+
+        context.Say($"warning: a deployment of this checkout is recorded as edited, because {why}. "
+            + "A later push is refused if it would undo something that is not in git, so commit all files and settings.");
+    }
+
+    private List<Problem> ProblemsOf(string folder)
+    {
+        if (_problems.TryGetValue(folder, out var known)) return known;
+        if (MayBeLeftOut(folder) is { } unknown) return _problems[folder] = [unknown];
+
+        try
+        {
+            var needed = MissingIn(folder).Where(missing => SourceFolders.Needs(Root, folder, missing));
+            return _problems[folder] = [.. needed.Select(missing => missing.Describe(Root))];
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return _problems[folder] = [new($"{folder}: {error.Message}", "give this user read access")];
+        }
+    }
+
+    /// <summary>Only git can tell a folder that the team has deleted from one that a sparse checkout leaves out.</summary>
+    private Problem? MayBeLeftOut(string folder)
+    {
+        if (Path.Exists(Path.Combine(Root, folder)) || GitPaths.TopOf(Root) is not { } top) return null;
+
+        var isSparse = File.Exists(Path.Combine(top, GitPaths.DotGit, "info", "sparse-checkout"));
+        return isSparse && new Checkout(Root).Refusal() is { } refusal
+            ? new($"{folder} is absent from this sparse checkout, and {refusal.What}", refusal.Remedy)
+            : null;
+    }
+
+    private IEnumerable<MissingContent> MissingIn(string folder)
+    {
+        // These folders are not searched, because they also hold the compiler's output and the data of local clusters.
+        if (SourceFolders.OfTheStack.Contains(folder)) return WorkingTree.NotCheckedOut(GitPaths.Real(Path.Combine(Root, folder)));
+        if (folder != SourceFolders.Definitions) return WorkingTree.MissingIn(Root, folder, followsLinks: false);
+
+        // A broken link is harmless if nothing reads it. An editor's lock file is an example.
+        var isReadable = new Lazy<bool>(() => Problem.Of(() => ClusterDeclarations.Read(context.Settings)) is null);
+        var all = WorkingTree.MissingIn(Root, folder, followsLinks: true);
+        return all.Where(missing => missing.Kind != MissingKind.BrokenLink || !isReadable.Value);
+    }
+}

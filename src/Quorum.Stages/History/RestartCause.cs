@@ -1,0 +1,35 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Infra;
+using Quorum.Settings;
+
+namespace Quorum.History;
+
+/// <summary>Explains a new image for which the manifests show no change, so that no restart is planned without a cause.</summary>
+internal static class RestartCause
+{
+    /// <returns>One line for a list of changes, or none.</returns>
+    public static string[] Of(NextDeployment next)
+    {
+        if (next.IsHeld || next.Record.Deployed.Nodes is not { } nodes || nodes.Content == next.Content) return [];
+
+        return next.Record.History.ManifestOf(nodes)?.ChangesTo(next.Nodes) is [] ? [Since(nodes.Release)] : [];
+    }
+
+    /// <param name="release">The Quorum release that built the earlier image.</param>
+    /// <returns>One line for a list of changes, or none.</returns>
+    public static string[] OfNewImage(Manifest before, Manifest after, string? release) =>
+        before.ChangesTo(after).Exists(change => IsOfTheImage(change.Item)) ? [] : [Since(release)];
+
+    private static bool IsOfTheImage(Item item) => item.Kind switch
+    {
+        ItemKind.NodeSetting => true,
+        ItemKind.File => item.Name.StartsWith($"{SourceFolders.Nodes}/", StringComparison.Ordinal),
+        _ => item == Configuration.Platform
+            || item == Configuration.Pin("elasticsearch")
+            || item.Name is nameof(QuorumSettings.ElasticsearchVersion) or nameof(QuorumSettings.BaseImage),
+    };
+
+    private static string Since(string? release) => release is not null && release != QuorumRelease.Own
+        ? $"Quorum {release} → {QuorumRelease.Own}"
+        : $"{SourceFolders.Nodes} (only comments, formatting, file modes, links or empty folders changed)";
+}

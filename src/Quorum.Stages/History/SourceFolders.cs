@@ -1,0 +1,44 @@
+using Quorum.Clients.Git;
+using Quorum.Declarations;
+using Quorum.Images;
+using Quorum.Images.Config;
+using Quorum.Settings;
+
+namespace Quorum.History;
+
+/// <summary>The folders that a deployment reads, and which of their files it cannot do without.</summary>
+internal static class SourceFolders
+{
+    public const string Profiles = ".nuke", Infra = "infra", Definitions = ClusterFolder.Name;
+    public const string Nodes = "images/elasticsearch", Kibana = "images/kibana";
+
+    public static string[] OfTheStack => [Profiles, Infra];
+
+    public static string[] OfTheImages(QuorumSettings settings) => settings.Kibana ? [Nodes, Kibana] : [Nodes];
+
+    public static string[] All(QuorumSettings settings) => [.. OfTheStack, Definitions, .. OfTheImages(settings)];
+
+    public static bool IsProfile(string name) => name.Split('.') is ["parameters", .., "json"];
+
+    public static bool Needs(string root, string folder, MissingContent missing)
+    {
+        var real = GitPaths.Real(Path.Combine(root, folder));
+        var path = GitPaths.Relative(real, missing.Path);
+        if (Path.GetExtension(path) == ".md") return false;
+        if (path == "." || !GitPaths.IsWithin(real, missing.Path)) return true;
+
+        return folder switch
+        {
+            Profiles => IsProfile(path),
+
+            // Other tools may keep their files in infra/ too. The compiler reports code that the Pulumi program lacks.
+            Infra => Path.GetExtension(path) == ".cs" || path == "ami.lock.json",
+            Nodes or Kibana => IsReadByQuorum(path) || !DockerIgnore.Read(real).Ignores(path),
+            _ => true,
+        };
+    }
+
+    private static bool IsReadByQuorum(string path) =>
+        path is BuildContext.DockerfileName or DockerIgnore.FileName or PluginList.FileName or "base.lock.json" or "kibana.yml"
+        || ProfilesSettings.IsProfileFile(path);
+}
