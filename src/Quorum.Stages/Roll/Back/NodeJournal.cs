@@ -21,13 +21,14 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         NextDeployment next, Func<Task<StageRun<RolledCluster>>> roll, CancellationToken cancellation)
     {
         var deployed = next.Record.Deployed;
-        if (deployed.Nodes?.Release is { } release && release != QuorumRelease.Own)
-            await Store.RecordAsync(entry => entry.Listing($"Quorum {release} → {QuorumRelease.Own}"), cancellation);
-
+        var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Own
+            ? [$"Quorum {release} → {QuorumRelease.Own}"]
+            : RestartCause.Of(next);
         var part = Store.Own(next.Content, next.Nodes, deployed.Nodes) with { OnStack = PartContent.OfStack(Settings) };
         var nodes = PartJournal.StepTo(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
             State = StepState.Planned,
+            Actions = causes is [] ? null : causes,
             KeepsEarlier = next.Rollback is { Holds: false } && deployed.Rejections.Any(rejection => Lacks(rejection.Bad.Commit)),
         };
         return await RecordAsync([SlotsStep(next), nodes], roll, cancellation);
