@@ -41,7 +41,7 @@ report() { # title, cluster, what was found, what only a new issue says
 
 # Prints passed, failed, or unknown: the job had no role, or met a run that changes the cluster.
 verdict_of() { # job
-  if [ -n "$(output "$1" busy)" ]; then echo unknown
+  if [[ ! $(output "$1" busy) =~ ^(false)?$ ]]; then echo unknown
   elif [ "$(ending "$1")" != success ]; then echo failed
   elif [ -z "$(output "$1" result)" ]; then echo unknown
   else echo passed

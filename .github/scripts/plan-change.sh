@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Plans the base branch, then this change compared with it: the summary says what merging would do. Asks no account.
 # PROFILE; FOLDER has the cluster. The checkout is a merge commit, whose first parent is the base branch.
+# GH_TOKEN and SUBMODULE_TOKEN are for fetch-sources.sh, and the build does not inherit them.
 set -euo pipefail
 # shellcheck source-path=SCRIPTDIR
 source "$(dirname "$0")/with-signals.sh"
@@ -8,7 +9,14 @@ source "$(dirname "$0")/with-signals.sh"
 
 readonly named='"DeployAccount" *: *"?' boundary='permissionsBoundary"? *[=:] *"?arn:aws:iam::'
 readonly any_account=123456789012 embedded_account=000000000000
-export AWS_EC2_METADATA_DISABLED=true
+export AWS_EC2_METADATA_DISABLED=true GIT_LFS_SKIP_SMUDGE=1
+export -n GH_TOKEN SUBMODULE_TOKEN
+scripts=$(realpath "$(dirname "$0")")
+
+fetch_sources() ( # checkout
+  cd "$1"
+  GH_TOKEN=${GH_TOKEN:-} SUBMODULE_TOKEN=${SUBMODULE_TOKEN:-} "$scripts/fetch-sources.sh"
+)
 
 # Prints the account that follows a pattern in the parameter files of the given folders, or nothing.
 account_after() {
@@ -48,6 +56,7 @@ plan_the_base() {
   return 1
 }
 
+fetch_sources .
 cd "${FOLDER:-.}"
 git worktree add --quiet --detach base 'HEAD^1'
 prefix=$(git rev-parse --show-prefix)
@@ -58,6 +67,7 @@ export DEPLOY_ACCOUNT
 # A commit that cannot be planned was not deployed either, so the one before it counts.
 for commit in $(git rev-list --first-parent --max-count=5 --abbrev-commit --abbrev=8 'HEAD^1'); do
   git -C base checkout --quiet --force --detach "$commit"
+  fetch_sources base
   if base_has_the_cluster && plan_the_base "$commit"; then
     exec bash build.sh Plan --profile "$PROFILE" --since "$before/artifacts/plan.json"
   fi

@@ -15,5 +15,6 @@ fi
 found=$(git rev-list HEAD | grep "^$COMMIT") || refuse "$nothing" "$COMMIT is not a commit of $branch. $remedy"
 [ "${#found}" -eq 40 ] || refuse "$nothing" "Several commits of $branch begin with $COMMIT. $remedy"
 
-git switch --quiet --detach "$found"
+# The checkout has no login for Git LFS. fetch-sources.sh gets those files.
+GIT_LFS_SKIP_SMUDGE=1 git switch --quiet --detach "$found"
 echo "::notice title=Commit::This job deploys ${found:0:8} of $branch."

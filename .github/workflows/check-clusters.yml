@@ -26,7 +26,7 @@ jobs:
       result: ${{ steps.smoke.outputs.result }}
       cluster: ${{ steps.smoke.outputs.cluster }}
       failure: ${{ steps.smoke.outputs.failure }}
-      busy: ${{ steps.smoke.outputs.busy }}
+      busy: ${{ steps.smoke.outputs.busy || 'false' }} # an empty output would keep the value of a former attempt
       room: ${{ steps.smoke.outputs.room }}
       drift: ${{ steps.smoke.outputs.drift }}
       endings: ${{ steps.smoke.outputs.endings }}
@@ -80,7 +80,7 @@ jobs:
       result: ${{ steps.drill.outputs.result }}
       cluster: ${{ steps.drill.outputs.cluster }}
       failure: ${{ steps.drill.outputs.failure }}
-      busy: ${{ steps.drill.outputs.busy }}
+      busy: ${{ steps.drill.outputs.busy || 'false' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

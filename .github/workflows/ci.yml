@@ -2,6 +2,7 @@
 name: ci
 on:
   pull_request:
+  merge_group:
   workflow_call:
   workflow_dispatch:
 

@@ -71,6 +71,9 @@ on:
         type: boolean
         default: false
     secrets:
+      SUBMODULE_TOKEN:
+        description: Required only if cluster/ or an image has files in a private submodule
+        required: false
       PULUMI_ACCESS_TOKEN:
         description: Required only if Pulumi Cloud stores the state
         required: false
@@ -91,7 +94,7 @@ on:
         description: true when the job made progress but ran out of time, so another run can resume the deployment
         value: ${{ jobs.deploy.outputs.go-on }}
       held-back:
-        description: true when the commit was refused because it would undo a hotfix or a rollback
+        description: true when the commit was refused because it would undo a hotfix or a rollback, or its checkout is incomplete
         value: ${{ jobs.deploy.outputs.held-back }}
 
 permissions: {}
@@ -136,8 +139,9 @@ jobs:
       result: ${{ steps.deploy.outputs.result || steps.renew.outputs.result || steps.unreported.outputs.result }}
       digest: ${{ steps.deploy.outputs.digest }}
       revision: ${{ steps.deploy.outputs.revision }}
-      go-on: ${{ steps.deploy.outputs.go-on || steps.refresh.outputs.go-on }}
-      held-back: ${{ steps.deploy.outputs.held-back }}
+      # When a job is run again, an empty output would keep the value of the former attempt.
+      go-on: ${{ steps.deploy.outputs.go-on || steps.refresh.outputs.go-on || 'false' }}
+      held-back: ${{ steps.deploy.outputs.held-back || 'false' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -164,6 +168,11 @@ jobs:
         run: .quorum/.github/scripts/switch-commit.sh
         env:
           COMMIT: ${{ inputs.commit }}
+      - run: .quorum/.github/scripts/fetch-sources.sh
+        env:
+          FOLDER: ${{ inputs.folder }}
+          GH_TOKEN: ${{ github.token }}
+          SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }}
       - id: cluster
         run: .quorum/.github/scripts/find-cluster.sh
         env:

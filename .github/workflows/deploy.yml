@@ -60,6 +60,7 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     secrets:
+      SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
@@ -75,14 +76,17 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
-  # A run that waits for reviewers keeps all later ones out of production. This cancels it.
+  # A run that waits for reviewers keeps all later ones out of production. This cancels it, or only names it if staging was refused.
   make-way:
     needs: staging
-    if: (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') && inputs.only != 'staging'
+    if: ${{ !cancelled() && (needs.staging.result == 'success' || needs.staging.outputs.held-back == 'true')
+      && (vars.PRODUCTION_BY_HAND != 'true' || github.event_name == 'workflow_dispatch') && inputs.only != 'staging' }}
     uses: ./.github/workflows/make-way.yml
     permissions:
       actions: write # to cancel the runs that wait
       contents: read # to check the script out
+    with:
+      only-report: ${{ needs.staging.result != 'success' }}
 
   production:
     needs: staging
@@ -92,6 +96,7 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     secrets:
+      SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:
@@ -108,7 +113,7 @@ jobs:
       skip-rules: ${{ inputs.skip-rules }}
       clients-restarted: ${{ inputs.clients-restarted == true }}
 
-  # Staging has refused to undo a hotfix or a rollback. Production gets nothing of this commit, but its certificates must not expire.
+  # Staging has refused this commit, for example to keep a hotfix. Production gets nothing of it, but its certificates must not expire.
   renew-production:
     needs: staging
     if: ${{ !cancelled() && needs.staging.outputs.held-back == 'true'
@@ -118,6 +123,7 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the deploy role by OIDC
     secrets:
+      SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       DOCKER_AUTH_CONFIG: ${{ secrets.DOCKER_AUTH_CONFIG }} # only for a registry mirror with a login
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state
     with:

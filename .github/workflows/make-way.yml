@@ -3,6 +3,11 @@
 name: make-way
 on:
   workflow_call:
+    inputs:
+      only-report:
+        description: Name the waiting runs in the summary, and cancel none, because this run deploys nothing in their place
+        type: boolean
+        default: false
 
 permissions: {}
 
@@ -26,3 +31,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
           CALLER: ${{ github.workflow_ref }}
+          ONLY_REPORT: ${{ inputs.only-report }}

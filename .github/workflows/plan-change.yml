@@ -8,6 +8,9 @@ on:
         type: string
         default: .
     secrets:
+      SUBMODULE_TOKEN:
+        description: Required only if cluster/ or an image has files in a private submodule
+        required: false
       PULUMI_ACCESS_TOKEN:
         description: Required only if Pulumi Cloud stores the state
         required: false
@@ -43,8 +46,11 @@ jobs:
         env:
           FOLDER: ${{ inputs.folder }}
           PROFILE: ${{ matrix.profile }}
+          GH_TOKEN: ${{ github.token }}
+          SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }}
 
   # Compares the change with staging, if the environment 'plan' has a read-only role. Pull requests from forks never get the role.
+  # A merge queue may hold a fork's code too, so the job is skipped there, which satisfies a required check.
   staging:
     if: github.event.pull_request.head.repo.full_name == github.repository && github.event.pull_request.user.login != 'dependabot[bot]'
     runs-on: ${{ vars.QUORUM_RUNNER || 'ubuntu-24.04' }}
@@ -57,12 +63,19 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          fetch-depth: 0 # a change may correct a hotfix only if its history contains that hotfix
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           repository: ${{ job.workflow_repository }}
           ref: ${{ job.workflow_sha }}
           path: .quorum
+      - if: vars.NIGHTLY_ROLE_ARN != ''
+        run: .quorum/.github/scripts/fetch-sources.sh
+        env:
+          FOLDER: ${{ inputs.folder }}
+          GH_TOKEN: ${{ github.token }}
+          SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }}
       - if: vars.NIGHTLY_ROLE_ARN != ''
         uses: ./.quorum/.github/actions/aws-role
         with:

@@ -2,6 +2,7 @@
 name: plan
 on:
   pull_request:
+  merge_group:
 
 permissions: {}
 
@@ -16,4 +17,5 @@ jobs:
       contents: read # to check the code out
       id-token: write # to assume the read-only role by OIDC
     secrets:
+      SUBMODULE_TOKEN: ${{ secrets.SUBMODULE_TOKEN }} # only for a private submodule
       PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }} # only where Pulumi's own service keeps the state

@@ -14,6 +14,7 @@ public sealed class MakeWayTests
     [Theory]
     [InlineData("push", "5")]
     [InlineData("workflow_dispatch", "6 5")]
+    [InlineData("workflow_dispatch", "")]
     public async Task Script_BehindRunsThatWait_CancelsTheOlderOnesButNoPersonsForAPush(string startedBy, string cancelled)
     {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
@@ -26,12 +27,15 @@ public sealed class MakeWayTests
             ["GITHUB_REF_NAME"] = "main",
             ["GITHUB_EVENT_NAME"] = startedBy,
             ["GITHUB_RUN_ID"] = "7",
+            ["ONLY_REPORT"] = cancelled == "" ? "true" : "false",
+            ["GITHUB_STEP_SUMMARY"] = folder.Write("summary", ""),
         };
 
         var run = await ScriptTests.RunAsync(folder, "make-way.sh", folder.Path, variables);
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Equal(cancelled.Split(' '), await File.ReadAllLinesAsync(calls));
+        Assert.Equal(cancelled, string.Join(' ', await File.ReadAllLinesAsync(calls)));
+        Assert.Matches(cancelled == "" ? "(?s)renew-production.*run 6.*run 5" : "^$", File.ReadAllText(folder.At("summary")));
         Assert.Equal(startedBy == "push", run.Output.Contains("The run 6 was started by hand", StringComparison.Ordinal));
     }
 }

@@ -79,6 +79,19 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
 
         var calls = _repository.Calls.Where(call => call.Contains("as=arn:aws:iam::123456789012:role/production-deploy"));
         Assert.Equal(renews ? ["RenewDue --profile prod"] : [], calls.Select(call => call.Split(" as=")[0]));
+        Assert.Equal(renews, _repository.Calls.Any(call => call.Contains("--status waiting", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task MergeQueue_OfAPullRequest_ReportsEachRequiredCheck()
+    {
+        using var desk = await _repository.DeskAsync();
+        await desk.RunAsync("git -c user.name=t -c user.email=t@example.org commit -qm next --allow-empty\ngit push -q", []);
+        _repository.EventName = "merge_group";
+
+        var jobs = await _repository.PlayAsync("plan.yml");
+
+        Assert.Equal(["success", "success", "skipped"], jobs.Select(job => job.Result));
     }
 
     /// <summary>One line, and no failure: the next environment may be set up.</summary>

@@ -29,6 +29,26 @@ public sealed class UpdateTests : IDisposable
         _update = new(At(""), _folder.At("packaged"));
     }
 
+    [Theory]
+    [InlineData("main")]
+    [InlineData("master")]
+    public async Task Workflow_OnTheDefaultBranch_IsFittedByNewOrNamedByUpdate(string branch)
+    {
+        const string profile = ".nuke/parameters.prod.json";
+        Write(profile, _today[profile]);
+        await ScriptTests.GitAsync(At(""), "init", "-q", "-b", branch);
+        await ScriptTests.GitAsync(At(""), "-c", "user.name=t", "-c", "user.email=t@example.org", "commit", "--allow-empty", "-m", "first");
+        Assert.Equal(branch != "main", Warns());
+
+        DefaultBranch.Adopt(At(""));
+
+        Assert.False(Warns());
+        Assert.Matches($@"branches: \[""?{branch}""?\]", File.ReadAllText(At(Deploy)));
+        Assert.Equal(branch != "main", File.ReadAllText(At(profile)).Contains($"\"gitHubBranch\": \"{branch}\""));
+
+        bool Warns() => _update.Run(dryRun: false).Facts.Any(fact => fact.Value.Contains("gitHubBranch"));
+    }
+
     [Fact]
     public void Update_OfUntouchedFiles_WritesTheCurrentFilesAndClearsTheReminder()
     {

@@ -108,6 +108,33 @@ public sealed partial class WorkflowTests
         Assert.Contains("build Test", Files[Assert.Single(job.Runs)].Split('\n'));
     }
 
+    [Fact]
+    public void Checks_OfEveryPullRequest_AlsoRunInAMergeQueue()
+    {
+        var required = Workflows.Where(file => file.Triggers.Contains("pull_request") && !file.Root["on"]["pull_request"]["paths"].Exists);
+        Assert.NotEmpty(required);
+        Assert.All(required, file => Assert.Contains("merge_group", file.Triggers));
+    }
+
+    [Theory]
+    [InlineData("plan-change.yml: staging")]
+    [InlineData("deploy-environment.yml: deploy")]
+    public void Job_ThatComparesWithACluster_HasTheHistoryAndAllFiles(string name)
+    {
+        var job = Jobs.Single(each => each.At == name);
+        Assert.Equal("0", job.Steps.First()["with"]["fetch-depth"].Text);
+        Assert.Contains(".github/scripts/fetch-sources.sh", job.Runs.TakeWhile(run => !BuildCall().IsMatch(run)).Select(Command));
+    }
+
+    /// <summary>When a job is run again, GitHub keeps the former attempt's value of an output that is now empty.</summary>
+    [Theory]
+    [InlineData("deploy-environment.yml: deploy", "go-on")]
+    [InlineData("deploy-environment.yml: deploy", "held-back")]
+    [InlineData("check-clusters.yml: smoke", "busy")]
+    [InlineData("check-clusters.yml: restore", "busy")]
+    public void Output_ThatALaterJobActsOn_IsNeverEmpty(string job, string output) =>
+        Assert.EndsWith("|| 'false' }}", Jobs.Single(each => each.At == job).Body["outputs"][output].Text);
+
     /// <summary>An AMI that nobody looks after falls behind without a word.</summary>
     [Fact]
     public void Amis_OfDeployedProfiles_AreLookedAfterAndGetPullRequests()
