@@ -86,7 +86,10 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
     public async Task MergeQueue_OfAPullRequest_ReportsEachRequiredCheck()
     {
         using var desk = await _repository.DeskAsync();
-        await desk.RunAsync("git -c user.name=t -c user.email=t@example.org commit -qm next --allow-empty\ngit push -q", []);
+
+        // The base commit gets the double of build.sh too, or its plan would compile and run the real build.
+        const string commit = "git -c user.name=t -c user.email=t@example.org commit -qam next --allow-empty";
+        await desk.RunAsync($"{commit}\n{commit}\ngit push -q", []);
         _repository.EventName = "merge_group";
 
         var jobs = await _repository.PlayAsync("plan.yml");
