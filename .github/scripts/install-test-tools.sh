@@ -3,7 +3,7 @@
 set -euo pipefail
 
 sudo apt-get update -qq
-sudo apt-get install -y -qq --no-install-recommends docker-registry fish zsh locales \
+sudo apt-get install -y -qq --no-install-recommends docker-registry fish git-lfs zsh locales \
   debootstrap debian-archive-keyring qemu-system-x86 qemu-utils socat xfsprogs
 .ci/unpack-tools "$RUNNER_TEMP/tools" prometheus prometheus-elasticsearch-exporter
 echo "$RUNNER_TEMP/tools" >>"$GITHUB_PATH"
