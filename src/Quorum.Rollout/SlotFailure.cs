@@ -89,6 +89,11 @@ internal static partial class SlotFailure
         var lost = view.Cluster.Shards.FirstOrDefault(shard => !shard.IsMounted && !shard.HasStartedOutside(SlotSet.Of(slot)));
         var onlyThere = !view.ClusterRead ? $"Quorum cannot read the cluster, so {name} may hold the only copy of a shard"
             : lost is null ? null : $"shard {lost} has no started copy outside {name}";
+        var wipe = onlyThere is not null
+            ? $"(3) wiping the slot's volume is NOT safe now: {onlyThere}"
+            : $"(3) or wipe and rebuild the slot, since every shard has a started copy outside {name}: "
+                + Advice.To("WipeSlot").With("--slot-to-wipe", name);
+        var lacksMemory = slot < view.Ecs.Slots.Length && IsOutOfMemory(view.Ecs.Slots[slot]);
         return string.Join(
             Environment.NewLine,
             $"(1) either fix forward: correct images/elasticsearch for {view.Goal.Slots[slot].Version}, then run {Advice.Deploy}; "
@@ -96,10 +101,7 @@ internal static partial class SlotFailure
             "(2) or try to roll back: configure the earlier version again, then run "
                 + $"{Advice.Rollback.With("--allow-versions", "downgrade")}; "
                 + $"if the new version has already opened the data, the earlier version refuses to start",
-            onlyThere is not null
-                ? $"(3) wiping the slot's volume is NOT safe now: {onlyThere}"
-                : $"(3) or wipe and rebuild the slot, since every shard has a started copy outside {name}: "
-                    + Advice.To("WipeSlot").With("--slot-to-wipe", name),
+            lacksMemory ? "(3) wiping the slot's volume does not help, because the node has run out of memory" : wipe,
             "(4) or restore the snapshot taken before the roll, which lacks all later writes: "
                 + "deploy the earlier version as a second cluster "
                 + $"from a new profile named {second}, then run "

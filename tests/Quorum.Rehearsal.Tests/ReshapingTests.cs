@@ -22,6 +22,36 @@ public sealed class ReshapingTests
     public static TheoryData<string> BugNames => [.. PlantedReshapingBugs.All.Select(bug => bug.Name)];
 
     [Fact]
+    public void Drain_ThatOverlooksShrinks_DoesNotGetDone()
+    {
+        var blind = new Hooks { Cluster = (seen, _) => seen with { Shrinking = [] } };
+
+        var failures = from seed in Enumerable.Range(1, 8)
+                       let scenario = Between((ulong)seed, Six, Three)
+                       let shrinking = scenario with { Reshaping = scenario.Reshaping! with { Shrinks = 3 } }
+                       select Rehearse.Run(shrinking, trace: false, runner => runner.Hooks = blind).Failure;
+
+        Assert.Contains("gets-done", failures);
+    }
+
+    [Theory]
+    [InlineData(3, false)]
+    [InlineData(0, true)]
+    public void FewerSlots_BesideShrinksOrATeamFilter_FinishInOneRun(int shrinks, bool hasFilter)
+    {
+        for (ulong seed = 1; seed <= 8; seed++)
+        {
+            var scenario = Between(seed, Six, Three);
+            var plan = scenario.Reshaping! with { Shrinks = shrinks, HasTeamFilter = hasFilter };
+
+            var result = Rehearse.Run(scenario with { Reshaping = plan });
+
+            Assert.Empty(result.Violations);
+            Assert.Equal(["Completed"], result.Ends);
+        }
+    }
+
+    [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Reshaping_ManySeeds_BreakNoPromise()
     {

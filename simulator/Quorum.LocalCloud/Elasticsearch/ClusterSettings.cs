@@ -36,11 +36,14 @@ internal static class ClusterSettings
     // These settings are stored without a warning, because a client cannot observe whether the simulator applies them.
     private static readonly string[] KeptWithoutEffect = ["cluster.metadata.*", "indices.recovery.*"];
 
-    /// <summary>Returns the max_headroom defaults, which depend on the Elasticsearch version and the watermark settings.</summary>
+    /// <summary>
+    /// Returns the max_headroom defaults as Elasticsearch reports them. It overlooks a watermark in <c>elasticsearch.yml</c> here, although
+    /// that turns the default off.
+    /// </summary>
     public static IEnumerable<KeyValuePair<string, string>> Headrooms(ElasticsearchNode node, ClusterState state) =>
         from mark in new[] { Watermark.Low, Watermark.High, Watermark.Flood }
         where node.Version >= Watermark.FirstWithHeadroom
-        select KeyValuePair.Create($"{mark.Setting}.max_headroom", mark.Given(state) is null ? $"{mark.HeadroomGiB}GB" : "-1");
+        select KeyValuePair.Create($"{mark.Setting}.max_headroom", state.Setting(mark.Setting) is null ? $"{mark.HeadroomGiB}GB" : "-1");
 
     /// <exception cref="RestError">Elasticsearch would reject the setting.</exception>
     public static void Check(RestCall call, string scope, string key, string? value)

@@ -9,7 +9,7 @@ public enum AllocationEnable { All, Primaries, NewPrimaries, None }
 public sealed record AllocationSettings(
     AllocationEnable Enable,
     bool RebalanceEnabled,
-    NodeFilters Filters,
+    IReadOnlyDictionary<string, string> Filters,
     bool DiskThreshold,
     int? ConcurrentRecoveries,
     bool? AwareOfZones,
@@ -23,8 +23,8 @@ public sealed record AllocationSettings(
     {
         return new AllocationSettings(
             ParseEnable(state.Setting(Prefix + "enable")) ?? AllocationEnable.All,
-            state.Setting("cluster.routing.rebalance.enable") is null or "all",
-            new NodeFilters(Prefix, state.Transient.UnionBy(state.Persistent, setting => setting.Key)),
+            state.Setting("cluster.routing.rebalance.enable")?.ToLowerInvariant() is null or "all",
+            AppliedFilters.Among(state.Transient.UnionBy(state.Persistent, setting => setting.Key)),
             state.Setting(Prefix + "disk.threshold_enabled") != "false",
             Number(state.Setting(Prefix + "node_concurrent_recoveries")),
             List(state.Setting(Prefix + "awareness.attributes"))?.Contains("zone"),

@@ -81,7 +81,7 @@ public sealed partial class ClusterModel
     }
 
     /// <summary>What holds for all copies of an index alike.</summary>
-    private static bool MayHold(ClusterState state, IndexState index, ElasticsearchNode node) =>
+    public static bool MayHold(ClusterState state, IndexState index, ElasticsearchNode node) =>
         node.Roles.HoldsData() && IsOnTier(state, index, node) && !IsRemoved(state, node) && PassesFilters(state, index, node);
 
     private static int CopiesOfIndex(Placement at) =>
@@ -127,7 +127,7 @@ public sealed partial class ClusterModel
     }
 
     private static bool PassesFilters(ClusterState state, IndexState index, ElasticsearchNode node) =>
-        state.Allocation.Filters.Admit(node) && index.Filters.Admit(node);
+        (state.Master ?? node).Filters.Apply(state.Allocation.Filters).Admit(node) && index.Filters.Admit(node);
 
     // The first preferred tier that has a node counts. If none has one, the index has no place at all.
     private static bool IsOnTier(ClusterState state, IndexState index, ElasticsearchNode node)

@@ -98,6 +98,7 @@ public sealed partial class ClusterModel
         {
             if (!Reach(master, node)) continue;
             node.KnownMasters = state.MasterAddresses;
+            node.Filters.Apply(state.Allocation.Filters);
             node.Volume.AcceptedTerm = state.Term;
             node.Volume.AcceptedVersion = state.Version;
             node.Volume.VotingConfiguration = state.VotingConfiguration;

@@ -24,6 +24,8 @@ public sealed class ElasticsearchNode
     /// <summary><c>node.attr.*</c>, the zone among them.</summary>
     public IReadOnlyDictionary<string, string> Attributes => field ??= Start.Attributes();
 
+    public AppliedFilters Filters => field ??= new(Start.Settings);
+
     /// <summary>Persistent id; empty until the node has opened its volume.</summary>
     public string Id => Volume.NodeId ?? "";
 

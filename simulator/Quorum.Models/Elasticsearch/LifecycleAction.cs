@@ -36,10 +36,19 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
     /// </summary>
     public void MergeClone(TimeSpan duration) => Run("searchable_snapshot", MergeSteps(duration).GetEnumerator());
 
+    /// <summary>Ends the action by deleting the index and whatever was built from it.</summary>
+    public void Abandon()
+    {
+        IsDone = true;
+        var forms = model.Cluster!.Indices.FindAll(index => index.Name.EndsWith(source.Name, StringComparison.Ordinal));
+        foreach (var index in forms) model.DeleteIndex(Master, index.Name);
+    }
+
     private IEnumerable<string> ShrinkSteps(string nodeId)
     {
         Set(source, Pin, nodeId);
-        while (!source.Shards.All(IsGathered)) yield return "check-shrink-allocation";
+        do yield return "check-shrink-allocation";
+        while (!source.Shards.All(IsGathered));
 
         // The shrunken index hard-links the files of the source index, so it must first be allocated to the same node.
         var target = Create("shrink-x7k2", shards: 1, source.Replicas, new() { [Pin] = source.Settings[Pin] });
@@ -79,6 +88,8 @@ public sealed class LifecycleAction(ClusterModel model, EventQueue queue, IndexS
 
     private void Run(string action, IEnumerator<string> steps)
     {
+        if (IsDone) return;
+
         if (model.Cluster is { Master: { } master } state && model.HasMaster(master) && model.CanCommit(state))
         {
             IsDone = !steps.MoveNext();

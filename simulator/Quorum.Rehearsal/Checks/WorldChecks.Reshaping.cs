@@ -32,6 +32,12 @@ internal sealed partial class WorldChecks
         if (!IsExcused() && before.Except(after).Contains(Troubles.Nobody)) Fail("theirs-stays", "somebody else's exclusion is deleted");
     }
 
+    public void FilterWritten(ClusterState state)
+    {
+        var exclusions = state.Persistent.Keys.Where(name => name.Contains(".exclude.", StringComparison.Ordinal));
+        foreach (var name in exclusions.Except(state.Master!.Filters.InEffect.Keys)) Fail("theirs-stays", $"{name} is switched off");
+    }
+
     public void MarkingForRemoval(ClusterState state, string nodeId)
     {
         if (IsExcused() || state.NodeById(nodeId) is not { } node || _world.Queue.Now - node.StartedAt <= Blind) return;
@@ -67,6 +73,8 @@ internal sealed partial class WorldChecks
             if (result.Rolls is [.., { End: RollEnd.Halted } roll]) DoesNotGiveUp(roll.Decision.Why!);
             if (_world.Scenario is { Faults: [], Reshaping.DeadSlot: null }) NoMarksLeft("after a halt");
             foreach (var why in result.Why) DoesNotGiveUp(why);
+            if (_world.Scenario is { Faults: [], Reshaping: { DeadSlot: null, Shrinks: > 0 } } && result.Why is [var first, ..])
+                Fail("gets-done", $"the run halts beside a shrink: {first.Text}");
             return;
         }
         NothingLeft("Completed");
@@ -108,6 +116,8 @@ internal sealed partial class WorldChecks
             .Concat(Troubles.FilterOf(state)).Concat(state.VotingExclusions.Select(exclusion => exclusion.NodeName));
         foreach (var mark in marks.Where(mark => mark != Troubles.Nobody))
             Fail("nothing-left", $"{when}: the shutdown record or exclusion {mark} is still in effect");
+        if (_world.Scenario.Reshaping is { HasTeamFilter: true } && state.Setting(Troubles.TeamFilter) != Troubles.TeamAddress)
+            Fail("theirs-stays", $"{when}: the team's filter is {state.Setting(Troubles.TeamFilter)}");
     }
 
     private bool HasOnlyCopy(int slot) => Groups(_world.Search.Cluster!).Any(group =>

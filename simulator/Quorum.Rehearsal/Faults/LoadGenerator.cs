@@ -24,7 +24,7 @@ internal sealed class LoadGenerator(SimWorld world, BackgroundLoad load)
         Repeat(TimeSpan.Zero, MoveEvery, KeepCopiesMoving);
         if (load.RolloverEverySeconds > 0)
         {
-            // ILM is simulated only if all nodes stay. The model cannot move a shrink to another node when its node is removed.
+            // The stream has a policy only if all nodes stay. A reshaping gets its shrinks from the class Shrinks.
             var keepsItsNodes = world.Scenario is { Reshaping: null, Change: not ChangeKind.MovedData };
             var rollovers = new Rollovers(world, load.HasLifecycle && keepsItsNodes);
 

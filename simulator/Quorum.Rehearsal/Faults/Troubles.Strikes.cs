@@ -12,6 +12,8 @@ internal sealed partial class Troubles
     public const string Nobody = "es-nobody";
 
     private const string AllocationEnableName = "cluster.routing.allocation.enable";
+    public const string TeamFilter = "cluster.routing.allocation.exclude._ip", TeamAddress = "192.0.2.1";
+
     private const string ExcludeName = "cluster.routing.allocation.exclude._name", TheirReason = "maintenance of the rack";
     private const double DiskHigh = 0.86, DiskRange = 0.035;
     private const int ManyPendingTasks = 200;
@@ -224,9 +226,11 @@ internal sealed partial class Troubles
     private UpdateOutcome Set(ElasticsearchNode via, string name, string? value) =>
         _world.Search.PutSettings(via, new Dictionary<string, string?> { [name] = value });
 
+    public void SetTeamFilter() => Set(_world.Search.Cluster!.Master!, TeamFilter, TeamAddress);
+
     public static string[] FilterOf(ClusterState state) => state.Setting(ExcludeName)?.Split(',') ?? [];
 
-    public UpdateOutcome SetFilter(ElasticsearchNode via, IEnumerable<string> names) =>
+    private UpdateOutcome SetFilter(ElasticsearchNode via, IEnumerable<string> names) =>
         Set(via, ExcludeName, string.Join(',', names) is { Length: > 0 } value ? value : null);
 
     /// <summary>Something of somebody else's is in a roll's way. A filter that bars no slot is not.</summary>

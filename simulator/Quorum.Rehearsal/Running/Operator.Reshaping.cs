@@ -26,6 +26,7 @@ internal sealed partial class Operator
         var poll = TimeSpan.FromSeconds(plan.PollSeconds);
         _policy = _policy with { Poll = new() { Shortest = poll / 2, Longest = poll } };
         Declare(detour: false);
+        if (plan.HasTeamFilter) _watched.Trouble.SetTeamFilter();
         // Add the allocation filter just after the first run's initial checks, which would otherwise refuse the reshaping.
         if (plan.IsPinned) Later(1, () => KeepIndexOff(string.Join(',', plan.New)));
         if (plan.DeadSlot is { } slot) Later(plan.DiesAt, () => _watched.Trouble.LoseForGood(slot));

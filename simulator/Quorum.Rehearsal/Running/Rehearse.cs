@@ -137,6 +137,7 @@ public static class Rehearse
         var world = watched.World;
         watched.Trouble.End();
         watched.Weather?.End();
+        watched.Shrinks.End();
         var limit = world.Queue.Now + SettlingLimit;
         while (world.Queue.Now < limit
             && watched.Checks.Violations.Count == 0

@@ -171,6 +171,15 @@ internal sealed class SimElasticsearch(WatchedWorld watched, SimRunner runner, S
         return runner.Hooks.WorkDone(done);
     }
 
+    public async ValueTask<Dictionary<string, WorkDone>> RecoveriesAsync(CancellationToken cancellation)
+    {
+        var done = await runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.RecoveriesOf(state) : []);
+        return runner.Hooks.WorkDone(done);
+    }
+
+    public ValueTask<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation) =>
+        runner.CallAsync(CallKind.Search, "", () => Via()?.Cluster is { } state ? _reader.ThrottledOn(state, index, shard) : []);
+
     private ClusterSnapshot Read(DateTimeOffset at, int slots)
     {
         if (watched.Trouble.Strikes(FaultKind.ClusterUnreadable, certain: true))

@@ -30,7 +30,15 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
         Write($"PUT exclude._name [{string.Join(',', names)}]", via =>
         {
             watched.Checks.Replacing(Troubles.FilterOf(via.Cluster!), names);
-            return watched.Trouble.SetFilter(via, names);
+            foreach (var write in SnapshotReader.ExclusionsOf(via.Cluster!).WritesFor(names))
+            {
+                var outcome = _world.Search.PutSettings(via, write);
+                if (outcome != UpdateOutcome.Done) return outcome;
+
+                watched.Checks.FilterWritten(via.Cluster!);
+            }
+
+            return UpdateOutcome.Done;
         });
 
     public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
@@ -69,6 +77,7 @@ internal sealed class SimReshapePort(WatchedWorld watched, SimRunner runner) : I
     private ValueTask Write(string what, Func<ElasticsearchNode, UpdateOutcome> change) => _search.Write(what, via =>
     {
         watched.Checks.Reshaping(runner.Owner, what);
+        watched.Shrinks.WriteIsComing();
         return change(via);
     });
 }

@@ -15,6 +15,8 @@ internal sealed class WatchedWorld
         Checks = new WorldChecks(World, Trouble);
         if (scenario.Weather is { } weather) Weather = new LoadGenerator(World, weather);
         Weather?.Begin();
+        Shrinks = new(World);
+        Shrinks.Begin();
     }
 
     public SimWorld World { get; }
@@ -22,6 +24,8 @@ internal sealed class WatchedWorld
     public Troubles Trouble { get; }
 
     public LoadGenerator? Weather { get; }
+
+    public Shrinks Shrinks { get; }
 
     public WorldChecks Checks { get; }
 }

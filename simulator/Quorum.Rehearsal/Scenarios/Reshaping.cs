@@ -24,9 +24,18 @@ public sealed record Reshaping(ImmutableArray<string> New, IReadOnlyDictionary<s
     /// </summary>
     public bool IsPinned { get; init; }
 
+    /// <summary>The number of indices that ILM may begin to shrink at any moment.</summary>
+    public int Shrinks { get; init; }
+
+    /// <summary>Whether the team excludes an address from allocation. No slot has that address.</summary>
+    public bool HasTeamFilter { get; init; }
+
     /// <summary>The name of the expected refusal, or null if the reshaping is possible.</summary>
     public string? Refusal { get; init; }
 
     /// <summary>The longest interval between two polls. Polls account for most of a rehearsal's running time.</summary>
     public double PollSeconds { get; init; } = 15;
+
+    internal IEnumerable<IndexPlan> ToShrink() =>
+        Enumerable.Range(0, Shrinks).Select(number => new IndexPlan($"aged-{number}", 2, 1, 32L << 20, "data_content"));
 }

@@ -80,6 +80,8 @@ public static class ReshapingGenerator
             var replicas = random.Chance(0.08) ? 0 : !isTight && plan.DeadSlot is null && random.Chance(0.25) ? 2 : 1;
             return new IndexPlan($"logs-{number}", 1 + random.Next(3), replicas, (long)(random.NextDouble() * (1L << 30)), tier);
         });
+        var team = new SeededRandom(seed).Fork("team");
+        plan = plan with { Shrinks = team.Chance(0.4) ? team.Next(1, 4) : 0, HasTeamFilter = team.Chance(0.3) };
         return scenario with { Indices = [.. indices], Reshaping = plan };
     }
 

@@ -3,6 +3,7 @@ using Quorum.Models.Elasticsearch;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
 using AllocationEnable = Quorum.Rollout.AllocationEnable;
 using CopyState = Quorum.Rollout.CopyState;
@@ -110,6 +111,7 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
                 ? Enum.Parse<AllocationEnable>(set.Replace("_", "", StringComparison.Ordinal), ignoreCase: true)
                 : AllocationEnable.All,
             StuckSettings = Settings(state),
+            ExclusionsNeedRepair = state.Persistent.Count > 0 && ExclusionsOf(state).NeedRepair,
             SnapshotsInFlight = state.Repositories.Values.Sum(each => each.Snapshots.Count(snapshot => snapshot.EndedAt is null)),
             Unsaved = unsaved,
             Backups = [.. backups.Where(backup => !HasFailures(state, backup)).Select(backup => backup.Name)],
@@ -121,17 +123,36 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
     /// <summary>Returns the number of bytes that each recovery and each snapshot has copied.</summary>
     public Dictionary<string, WorkDone> WorkDone(ClusterState state)
     {
-        var recoveries = from index in state.Indices
-                         from shard in index.Shards
-                         from copy in shard.Copies
-                         where copy.RecoveryEnds > search.Now && copy.Node is not null
-                         select (Name: $"{shard}", Done: Of(shard, search.Recovered(copy)));
+        var recoveries = Recovering(state).Select(copy => (Name: $"{copy.Group}", Done: Of(copy.Group, search.Recovered(copy))));
         var snapshots = state.ShardSnapshots.Select(each => (each.Snapshot.Name, Done: Of(each.Shard, each.Done(search.Now))));
         return recoveries.Concat(snapshots).AggregateBy(work => work.Name, default(WorkDone), (sum, work) => sum.Plus(work.Done))
             .ToDictionary();
-
-        static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
     }
+
+    public Dictionary<string, WorkDone> RecoveriesOf(ClusterState state) => Recovering(state).ToDictionary(
+        copy => Recoveries.NameOf(copy.Group.Index.Name, copy.Group.Number, (copy.Target ?? copy.Node)!.Name),
+        copy => Of(copy.Group, search.Recovered(copy)));
+
+    public string[] ThrottledOn(ClusterState state, string index, int shard)
+    {
+        var replica = state.Index(index)?.Shards[shard].Copies.Find(copy => copy is { Primary: false, Node: null });
+        if (replica is null) return [];
+
+        var throttled = state.Nodes.Where(node => search.Decide(state, replica, node, null) == AllocationVerdict.Throttle);
+        return [.. throttled.Select(node => node.Name)];
+    }
+
+    public static Exclusions ExclusionsOf(ClusterState state) =>
+        new(state.Persistent.Where(setting => Exclusions.Includes(setting.Key)).ToDictionary(), ImmutableDictionary<string, string>.Empty);
+
+    private static WorkDone Of(ShardGroup shard, double share) => new((long)(shard.Bytes * share), shard.Bytes);
+
+    private IEnumerable<ShardCopy> Recovering(ClusterState state) =>
+        from index in state.Indices
+        from shard in index.Shards
+        from copy in shard.Copies
+        where copy.RecoveryEnds > search.Now && copy.Node is not null
+        select copy;
 
     /// <summary>
     /// Returns the cluster state version and the number of unfinished shard snapshots. Elasticsearch increments the version when a shard
@@ -219,5 +240,5 @@ internal sealed class SnapshotReader(ClusterModel search, string[] slots, DateTi
 
     private static bool IsShrinking(IndexState index) => index.LifecycleStep is var (action, step) && IlmWork.IsShrinking(action, step);
 
-    private static string Text(KeyValuePair<string, string> setting) => $"{setting.Key}={setting.Value}";
+    private static string Text(KeyValuePair<string, string> setting) => $"{setting.Key}={Exclusions.WithoutStamp(setting.Value)}";
 }

@@ -9,9 +9,6 @@ namespace Quorum.Rollout.Cases;
 /// </summary>
 internal static class BlockingMoves
 {
-    /// <summary>Elasticsearch's default limit on a node's concurrent recoveries, in each direction.</summary>
-    private const int RecoveriesPerNode = 2;
-
     /// <summary>The roll cancels a relocation only if it needs more than this time to finish.</summary>
     private static readonly TimeSpan LongMove = TimeSpan.FromMinutes(2);
 
@@ -23,15 +20,24 @@ internal static class BlockingMoves
 
     public static Decision? AreCancelled(RollView view)
     {
-        var longOnes = view.Memory.BytesLeft is { } left ? LongMoves(view, left) : [];
+        var longOnes = view.Memory.Recoveries is { } recoveries ? LongMoves(view, recoveries) : [];
         var targets = SlotSet.Of(longOnes.Concat(MovesDuringAStop.OfLastCopies(view)).Select(move => move.Slot));
         return targets.IsEmpty ? null : new(DecisionKind.CancelMoves, targets);
     }
 
     /// <summary>Returns the relocations that block the recovery of a missing shard copy and will not finish soon.</summary>
-    /// <param name="bytesLeft">The bytes that each shard's recoveries must still copy.</param>
-    public static IEnumerable<Arrival> LongMoves(RollView view, IReadOnlyDictionary<string, long> bytesLeft) => Of(view).Where(move =>
-        bytesLeft.GetValueOrDefault($"[{move.Index}][{move.Shard}]") > view.Cluster.Nodes[move.Slot]?.CopyRate * LongMove.TotalSeconds);
+    public static IEnumerable<Arrival> LongMoves(RollView view, Recoveries recoveries) =>
+        Of(view, shard => recoveries.ThrottledOn.GetValueOrDefault($"{shard}")).Where(move =>
+            view.Cluster.Nodes[move.Slot] is { } target && recoveries.BytesLeft(move, target) > target.CopyRate * LongMove.TotalSeconds);
+
+    /// <summary>Returns true if a relocation would be in the way, provided that the missing copies are throttled.</summary>
+    public static bool AreSuspected(RollView view) => Of(view, _ => view.Goal.All).Any();
+
+    /// <summary>Returns the shards whose missing replicas the roll needs now. During a stop, those are the ones about to be red.</summary>
+    public static IEnumerable<ShardView> Awaited(RollView view) => view.Cluster.Shards.Where(shard =>
+        shard.Unassigned > 0
+        && shard.Started.Contains(shard.PrimarySlot)
+        && (view.Stopping.IsEmpty || !shard.HasStartedOutside(view.Stopping)));
 
     /// <summary>
     /// Returns the replicas that Elasticsearch is rebalancing away from slots that are about to stop. The roll may cancel these relocations
@@ -48,56 +54,51 @@ internal static class BlockingMoves
     /// Returns the relocations that keep an unassigned shard copy waiting. A node runs only a few recoveries at once, and each relocation
     /// counts towards that limit.
     /// </summary>
-    public static IEnumerable<Arrival> Of(RollView view)
+    /// <param name="throttledOn">Returns the slots that would take a shard's replica if it were not for that limit.</param>
+    private static IEnumerable<Arrival> Of(RollView view, Func<ShardView, SlotSet> throttledOn)
     {
         var (memory, cluster, set) = (view.Memory, view.Cluster, view.Record.OpenSet);
         if (cluster.Relocating == 0 && memory.Outlasting.IsEmpty) return [];
-        if (!view.Stopping.IsEmpty) return BeforeAnExit(view);
+
+        // A shard whose only copy is on a stopping node needs its replica before the node exits.
+        if (!view.Stopping.IsEmpty) return InTheWay(view, throttledOn, receivers: SlotSet.Empty, Initializing(view));
         if (memory.HasCancelled || view.Now - memory.LastActionAt < Start || cluster.InFlightFetches > 0) return [];
 
-        return set.IsEmpty || set.Overlaps(view.Outdated) ? BeforeAStop(view) : AfterARestart(view, set);
-    }
+        var isBeforeAStop = set.IsEmpty || set.Overlaps(view.Outdated);
+        if (isBeforeAStop) return InTheWay(view, throttledOn, receivers: view.Goal.All, others: []);
 
-    /// <summary>
-    /// Returns the relocations that use up a stopping node's recovery limit while the node has the only copy of a shard. That shard needs a
-    /// replica before the node exits, or its index turns red.
-    /// </summary>
-    private static IEnumerable<Arrival> BeforeAnExit(RollView view)
-    {
-        var needed = SendersFor(view.Cluster.Shards.Where(shard => !shard.HasStartedOutside(view.Stopping))) & view.Stopping;
-        return Moves(view).Where(move => needed.Contains(move.Sender)).Select(move => move.Arrival);
-    }
-
-    /// <summary>
-    /// Returns the relocations that may keep a replica unassigned, and so delay the next restart. These are relocations on nodes that have
-    /// reached their limit of concurrent recoveries.
-    /// </summary>
-    private static IEnumerable<Arrival> BeforeAStop(RollView view)
-    {
-        var needed = SendersFor(view.Cluster.Shards);
-        if (needed.IsEmpty) return [];
-
-        var moves = Moves(view).ToList();
-        var senders = needed & Occupied(moves.Select(move => move.Sender));
-        var receivers = Occupied(moves.Select(move => move.Arrival.Slot));
-        return moves.Where(move => senders.Contains(move.Sender) || receivers.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
-    }
-
-    private static IEnumerable<Arrival> AfterARestart(RollView view, SlotSet set)
-    {
-        var initializing = (
-            from shard in view.Cluster.Shards
-            where shard.Placed != shard.Started
-            from copy in shard.Copies
-            where copy.State == CopyState.Initializing
-            select (copy.Primary, Arrival: new Arrival(shard.Index, shard.Number, copy.Slot))).ToList();
+        var initializing = Initializing(view);
         if (initializing.Exists(copy => set.Contains(copy.Arrival.Slot))) return [];
 
-        var needed = SendersFor(view.Cluster.Shards);
-        var moves = Moves(view).Where(move => !needed.IsEmpty && (needed.Contains(move.Sender) || set.Contains(move.Arrival.Slot)));
-        var outlasting = initializing.Where(copy => !copy.Primary && view.Memory.Outlasting.Contains(copy.Arrival));
-        return moves.Select(move => move.Arrival).Concat(outlasting.Select(copy => copy.Arrival));
+        var replicas = initializing.Where(copy => copy.Sender != copy.Arrival.Slot).Select(copy => copy.Arrival);
+        return InTheWay(view, throttledOn, receivers: set, initializing).Concat(replicas.Where(memory.Outlasting.Contains));
     }
+
+    /// <summary>Returns the relocations of the nodes that must send or receive a throttled replica, and are at their limit.</summary>
+    /// <param name="others">Further recoveries that count towards the limits.</param>
+    private static IEnumerable<Arrival> InTheWay(
+        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, Arrival Arrival)> others)
+    {
+        var throttled = Awaited(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
+        if (throttled is []) return [];
+
+        var moves = Moves(view).ToList();
+        var running = moves.Concat(others).ToList();
+        var (incoming, outgoing) = view.Cluster.RecoveryLimits;
+        var senders = SlotSet.Of(throttled.Select(shard => shard.PrimarySlot)) & Occupied(running.Select(each => each.Sender), outgoing);
+        var wanted = receivers.Where(slot => throttled.Exists(shard => throttledOn(shard).Contains(slot)));
+        var targets = wanted & Occupied(running.Select(each => each.Arrival.Slot), incoming);
+        return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
+    }
+
+    private static List<(int Sender, Arrival Arrival)> Initializing(RollView view) =>
+    [
+        .. from shard in view.Cluster.Shards
+           where shard.Placed != shard.Started
+           from copy in shard.Copies
+           where copy.State == CopyState.Initializing
+           select (shard.PrimarySlot, new Arrival(shard.Index, shard.Number, copy.Slot)),
+    ];
 
     /// <summary>Returns all relocations with their sending slots. The primary always sends the files, even when a replica moves.</summary>
     private static IEnumerable<(int Sender, Arrival Arrival)> Moves(RollView view) =>
@@ -107,9 +108,6 @@ internal static class BlockingMoves
         where copy.Target >= 0
         select (shard.PrimarySlot, new Arrival(shard.Index, shard.Number, copy.Target!.Value));
 
-    private static SlotSet SendersFor(IEnumerable<ShardView> shards) =>
-        SlotSet.Of(shards.Where(shard => shard is { Unassigned: > 0, PrimarySlot: >= 0 }).Select(shard => shard.PrimarySlot));
-
-    private static SlotSet Occupied(IEnumerable<int> slots) =>
-        SlotSet.Of(slots.CountBy(slot => slot).Where(each => each is { Key: >= 0, Value: >= RecoveriesPerNode }).Select(each => each.Key));
+    private static SlotSet Occupied(IEnumerable<int> slots, int limit) =>
+        SlotSet.Of(slots.CountBy(slot => slot).Where(each => each.Key >= 0 && each.Value >= limit).Select(each => each.Key));
 }

@@ -8,24 +8,11 @@ namespace Quorum.Rollout.Cases;
 /// </summary>
 internal static class MovesDuringAStop
 {
-    /// <summary>The time after a stop request within which most nodes leave the cluster.</summary>
-    private static readonly TimeSpan UsualStop = TimeSpan.FromSeconds(10);
-
     /// <summary>The minimum pause between cancellations, because Elasticsearch may restart a cancelled relocation immediately.</summary>
     private static readonly TimeSpan BetweenCancels = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Returns whether to watch for shards that relocate to a stopping node. The roll watches if shards are moving or lack replicas, or
-    /// once the stop has taken longer than usual.
-    /// </summary>
-    public static bool AreWatched(RollView view)
-    {
-        var isSlow = view.Now - view.Memory.LastActionAt > UsualStop;
-        if (!view.ClusterRead) return isSlow;
-        if (!view.Stopping.Overlaps(view.Cluster.Joined)) return false;
-
-        return isSlow || view.Memory.HasCancelled || view.Cluster.Relocating > 0 || view.Cluster.Shards.Any(shard => shard.LacksReplica);
-    }
+    /// <summary>Returns true until the stopping nodes are seen to have left. Even a quiet cluster can begin a move at any time.</summary>
+    public static bool AreWatched(RollView view) => !view.ClusterRead || view.Stopping.Overlaps(view.Cluster.Joined);
 
     /// <summary>
     /// Returns the relocations that would move a shard's last started copy to a stopping node. The caller cancels them, so that the shard

@@ -62,6 +62,12 @@ public interface IElasticsearchPort
     ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
         new(new Dictionary<string, WorkDone>());
 
+    /// <returns>The progress of each running recovery, by <see cref="Observing.Recoveries.NameOf"/>.</returns>
+    internal ValueTask<Dictionary<string, WorkDone>> RecoveriesAsync(CancellationToken cancellation) => new(result: []);
+
+    /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
+    internal ValueTask<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation) => new(result: []);
+
     /// <summary>Returns true when the cluster state is still that of the last read, and false in any doubt. It costs one request.</summary>
     internal ValueTask<bool> IsUnchangedAsync(CancellationToken cancellation) => new(false);
 }

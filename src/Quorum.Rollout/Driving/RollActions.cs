@@ -48,7 +48,7 @@ internal sealed partial class RollActions(RollWorld world, Policy policy)
         // A second cancel is for moves that have begun since, and no sign that the first had no effect.
         _lastAction = decision.Kind == DecisionKind.CancelMoves ? null : decision;
         var now = world.Clock.Now;
-        if (isStep && !isRepeated) Memory = Memory with { LastActionAt = now, BytesLeft = null };
+        if (isStep && !isRepeated) Memory = Memory with { LastActionAt = now, Recoveries = null };
         world.Events.Acted(observation, Goal, decision, now - began);
     }
 

@@ -157,25 +157,26 @@ public sealed class RollDriver(RollWorld world, Policy policy)
         return end;
     }
 
-    /// <summary>Nodes that have not been stopped must not stay out of the load balancer until somebody runs the command again.</summary>
+    /// <summary>Running nodes must not stay out of the load balancer until somebody runs the command again.</summary>
     private async ValueTask PutBackAfterCancelAsync()
     {
-        var isDraining = !_actions.Memory.DrainedEarly.IsEmpty || _lastTold is { For: WaitFor.Balancer };
-        if (isDraining) await CleanUpAsync(isLockInDoubt: true);
+        var mayBePrepared = !_actions.Memory.DrainedEarly.IsEmpty || !_last.Record.OpenSet.IsEmpty;
+        if (mayBePrepared) await CleanUpAsync(isCancelled: true);
     }
 
     /// <returns>The end of a run that has lost its lock; otherwise null.</returns>
-    private async ValueTask<Decision?> CleanUpAsync(bool isLockInDoubt = false)
+    private async ValueTask<Decision?> CleanUpAsync(bool isCancelled = false)
     {
         for (var triesLeft = CleaningTries; triesLeft > 0; triesLeft--)
         {
             try
             {
                 var observed = await _actions.ObserveForCleanUpAsync();
+                if (isCancelled) observed = WithoutRestartsUnderWay(observed);
                 if (Decider.CleanUp(observed, _actions.Goal, policy) is not { } cleaning) break;
 
                 // A poll that times out can outlast the lock, and the records may be another runner's by then.
-                if ((isLockInDoubt || observed.Cluster.Unread is not null) && await FindLockLostAsync(cleaning) is { } lost) return lost;
+                if ((isCancelled || observed.Cluster.Unread is not null) && await FindLockLostAsync(cleaning) is { } lost) return lost;
 
                 await _actions.DoAsync(observed, cleaning);
             }
@@ -191,6 +192,25 @@ public sealed class RollDriver(RollWorld world, Policy policy)
             }
         }
         return null;
+    }
+
+    /// <summary>Hides from the clean-up what still keeps the copies of a stopped node from being rebuilt elsewhere.</summary>
+    private static Observation WithoutRestartsUnderWay(Observation observed)
+    {
+        var cluster = observed.Cluster;
+        var down = observed.Record.OpenSet.Where(IsDown);
+        if (down.IsEmpty) return observed;
+
+        var ofRunningNodes = cluster.ShutdownRecords.RemoveAll(record => record.Slot < 0 || down.Contains(record.Slot));
+        return observed with { Cluster = cluster with { ShutdownRecords = ofRunningNodes, Allocation = AllocationEnable.All } };
+
+        bool IsDown(int slot)
+        {
+            // ECS may not show this run's last write yet.
+            var write = observed.Memory.WriteOf(slot);
+            var isStopped = (write?.Desired ?? observed.Ecs.Slots[slot].Desired) == 0;
+            return isStopped || (cluster.Unread is null ? !cluster.Joined.Contains(slot) : write is not null);
+        }
     }
 
     /// <summary>Such a roll has just observed the cluster, and has changed nothing since.</summary>
@@ -225,7 +245,7 @@ public sealed class RollDriver(RollWorld world, Policy policy)
     private bool AwaitsANewState(Decision wait)
     {
         var isLong = _last.At - _actions.Memory.WaitingSince > policy.Poll.Longest * 2;
-        var hasMovesToJudge = _actions.Memory.BytesLeft is not null;
+        var hasMovesToJudge = _actions.Memory.Recoveries is not null;
         if (!isLong || hasMovesToJudge || _last.Cluster is not { Unread: null, InFlightFetches: 0 }) return false;
 
         return wait.For == WaitFor.Join ? !wait.Slots.IsWithin(_last.Cluster.Joined) : wait.Why is { AwaitsWork: true };

@@ -34,6 +34,9 @@ internal sealed class AllocationFilter
     /// </summary>
     public string Key => field ??= ComputeKey();
 
+    /// <summary>The id of the node that <c>require._id</c> names, as ILM sets it for a shrink.</summary>
+    public string? RequiredId => _rules.Find(rule => rule is { Kind: "require", Attribute: "_id" })?.Patterns[0];
+
     public IEnumerable<string> SettingNames => _rules.Select(rule => rule.Text.Split('=')[0]);
 
     /// <param name="settings">The settings, each written as <c>name=value</c>.</param>
@@ -43,6 +46,10 @@ internal sealed class AllocationFilter
         var rules = settings.Order(StringComparer.Ordinal).Select(ParseRule).OfType<Rule>().ToList();
         return rules.Count == 0 ? null : new(rules);
     }
+
+    /// <summary>Matches as Elasticsearch does, whose only wildcard is the asterisk.</summary>
+    public static bool Matches(string pattern, string value) =>
+        FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\").Replace("?", @"\?"), value, ignoreCase: false);
 
     public bool Admits(NodeView node) => Admits(attribute => ValueOf(node, attribute));
 
@@ -111,8 +118,7 @@ internal sealed class AllocationFilter
     {
         public bool Admits(string value)
         {
-            var matches = Patterns.Count(
-                pattern => FileSystemName.MatchesSimpleExpression(pattern, value, ignoreCase: false));
+            var matches = Patterns.Count(pattern => Matches(pattern, value));
             return Kind switch
             {
                 "require" => matches == Patterns.Length,

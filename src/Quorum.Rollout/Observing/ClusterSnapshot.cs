@@ -14,6 +14,8 @@ public sealed record ClusterSnapshot
     /// <summary>Slot index of nothing: no elected master, an unassigned copy.</summary>
     public const int Nowhere = -1;
 
+    internal const int DefaultRecoveries = 2;
+
     /// <summary>When the first call of the read was sent.</summary>
     public required DateTimeOffset At { get; init; }
 
@@ -73,6 +75,15 @@ public sealed record ClusterSnapshot
     } = [];
 
     internal AllocationFilter? Filter { get; private init; }
+
+    /// <summary>The filters in the elected master's <c>elasticsearch.yml</c> that no cluster setting overrides.</summary>
+    internal ImmutableArray<string> ConfiguredFilters { get; init; } = [];
+
+    /// <inheritdoc cref="Reshaping.Exclusions.NeedRepair"/>
+    internal bool ExclusionsNeedRepair { get; init; }
+
+    /// <summary>How many recoveries a node receives and sends at once.</summary>
+    internal (int Incoming, int Outgoing) RecoveryLimits { get; init; } = (DefaultRecoveries, DefaultRecoveries);
 
     /// <summary><c>cluster.routing.allocation.total_shards_per_node</c>; null when there is no limit.</summary>
     internal int? MostPerNode { get; init; }

@@ -65,8 +65,8 @@ public sealed record RollMemory
     /// <summary>The last step of this run was to cancel moves.</summary>
     internal bool HasCancelled { get; init; }
 
-    /// <summary>What each shard's recoveries must still copy. It is null unless it was read just before this poll.</summary>
-    internal IReadOnlyDictionary<string, long>? BytesLeft { get; init; }
+    /// <summary>What was measured during the last wait, if relocations seemed to hold back a missing copy.</summary>
+    internal Recoveries? Recoveries { get; init; }
 
     /// <summary>The first backup that ran while this run waited for snapshots, since its last stop.</summary>
     internal string? AwaitedBackup { get; init; }

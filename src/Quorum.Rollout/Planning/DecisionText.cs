@@ -23,7 +23,7 @@ internal static class DecisionText
             DecisionKind.Unsuppress =>
                 $"let shards move again{(slots.Length == 0 ? "" : $": Quorum tells Elasticsearch that the restart of {slots} is over")}",
             DecisionKind.Retry => $"retry the shard copies that failed to start{(slots.Length == 0 ? "" : $" on {slots}")}",
-            DecisionKind.CancelMoves when observation.Memory.BytesLeft is null =>
+            DecisionKind.CancelMoves when observation.Memory.Recoveries is null =>
                 $"cancel shard moves to {slots}, so that no shard has its only copy on a node that is stopping",
             DecisionKind.CancelMoves => $"cancel long shard moves to {slots}, because unassigned copies are queued behind them",
             DecisionKind.DrainEarly =>

@@ -75,12 +75,13 @@ internal static class Departures
     /// </summary>
     private static ReshapeDecision? Drain(ReshapeView view, SlotSet slots)
     {
-        var needFilter = view.NeedingFilter(slots);
+        var needFilter = view.NeedingFilter(slots - view.Shrinking);
         if (!needFilter.IsEmpty) return new(ReshapeKind.Drain, needFilter);
 
-        var needRecord = view.NeedingRecord(slots);
+        var needRecord = view.NeedingRecord(slots - view.Shrinking);
         if (!needRecord.IsEmpty) return new(ReshapeKind.MarkForRemoval, needRecord);
 
+        if (ReshapeReason.Shrinking(view, slots) is { } shrinking) return Wait(view, shrinking, view.Policy.RecoveryBudget, slots);
         if (view.WithCopies(slots).IsEmpty) return null;
 
         // A shard does not move while it is being copied into a snapshot.

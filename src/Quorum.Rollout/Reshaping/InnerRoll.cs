@@ -146,5 +146,11 @@ internal static class InnerRoll
 
         public ValueTask<IReadOnlyDictionary<string, WorkDone>> WorkDoneAsync(CancellationToken cancellation) =>
             port.WorkDoneAsync(cancellation);
+
+        ValueTask<Dictionary<string, WorkDone>> IElasticsearchPort.RecoveriesAsync(CancellationToken cancellation) =>
+            port.RecoveriesAsync(cancellation);
+
+        ValueTask<string[]> IElasticsearchPort.ThrottledOnAsync(string index, int shard, CancellationToken cancellation) =>
+            port.ThrottledOnAsync(index, shard, cancellation);
     }
 }

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using System.IO.Enumeration;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Rollout.Reshaping;
 
@@ -12,7 +12,7 @@ internal sealed class Marks
 {
     private const string ReasonPrefix = "quorum-reshape:";
     private const string Signature = ".by-quorum";
-    private const string Filter = "cluster.routing.allocation.exclude._name=";
+    private const string Filter = Exclusions.OfNames + "=";
 
     private readonly ClusterSnapshot _cluster;
     private readonly Goal _goal;
@@ -68,7 +68,8 @@ internal sealed class Marks
     public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
         _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
 
-    public bool FiltersBeyond(SlotSet slots) => Ours(_filter).Any(name => IsBeyond(slots, name));
+    public bool FiltersBeyond(SlotSet slots) =>
+        Ours(_filter).Any(name => IsBeyond(slots, name)) || (Filtered.IsEmpty && _cluster.ExclusionsNeedRepair);
 
     public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
 
@@ -91,10 +92,7 @@ internal sealed class Marks
     private static ImmutableArray<string> NamesInFilter(ClusterSnapshot cluster)
     {
         var setting = cluster.StuckSettings.FirstOrDefault(IsFilter);
-        if (setting is null) return [];
-
-        var names = setting[Filter.Length..];
-        return [.. names.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+        return setting is null ? [] : [.. Exclusions.Items(setting[Filter.Length..])];
     }
 
     private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
@@ -109,7 +107,7 @@ internal sealed class Marks
     private bool IsFilteredByOthers(int slot)
     {
         var name = _goal.Slots[slot].Name;
-        return Theirs(_filter).Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+        return Theirs(_filter).Any(pattern => AllocationFilter.Matches(pattern, name));
     }
 
     private SlotSet SlotsOf(IEnumerable<string> names) =>

@@ -56,8 +56,15 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         var now = view.Slots.Now;
         if (decision.Key != _memory.Waiting) _memory = _memory with { Waiting = decision.Key, WaitingSince = now };
 
-        var isDraining = decision.Kind == ReshapeKind.Drain
-            || decision.Key.Rule is ReshapeReason.DrainingName or ReshapeReason.StalledName;
+        // The last write has had its effect. Another one, after a shrink or a change by the team, is no repetition.
+        var awaitsTheDrain = decision.Key.Rule is ReshapeReason.DrainingName or ReshapeReason.StalledName or ReshapeReason.ShrinkingName;
+        if (awaitsTheDrain) _lastAction = default;
+
+        // Copies may have returned to a slot while it had no filter, so the count begins again.
+        if (decision.Kind == ReshapeKind.Drain && !Repeats(decision) && _drain is not null)
+            _drain = _drain with { Slots = _drain.Slots | decision.Slots, FewestCopies = int.MaxValue };
+
+        var isDraining = decision.Kind == ReshapeKind.Drain || awaitsTheDrain;
         if (isDraining) _drain ??= new(decision.Slots, now, view.LoadOf(decision.Slots).Bytes, int.MaxValue);
 
         if (view.Slots.ClusterRead && _drain is not null) NoteProgress(view, _drain);

@@ -1,3 +1,4 @@
+using Quorum.Rollout.Rules;
 using static Quorum.Foundation.Words;
 using static Quorum.Rollout.Rules.RuleAdvice;
 
@@ -8,6 +9,7 @@ internal static class ReshapeReason
 {
     public const string DrainingName = "draining";
     public const string StalledName = "drain-stalled";
+    public const string ShrinkingName = "shrinking";
     public const string SeeVoters =
         "to find out which nodes vote, see GET /_cluster/state?filter_path=metadata.cluster_coordination; then run again";
 
@@ -31,6 +33,18 @@ internal static class ReshapeReason
             "make sure that a remaining node without a copy of the shard can take it, "
                 + "or revert your change to the slots; then run again. "
                 + $"See GET /{shard.Index}/_settings and {ExplainAllocation(shard, copy.Primary)}");
+    }
+
+    /// <summary>Finds a shrink that runs on these slots, or whose pin keeps a copy from leaving them.</summary>
+    public static Finding? Shrinking(ReshapeView view, SlotSet slots)
+    {
+        var awaited =
+            from shrink in IlmWork.Shrinks(view.Cluster)
+            where slots.Contains(shrink.Slot) || view.Cluster.Shards.Any(shard => shard.Index == shrink.Index && shard.Touches(slots))
+            let text = $"ILM is shrinking {shrink.Index} on {view.Slots.NameOf(shrink.Slot)}, and the drain can finish only afterwards"
+            let remedy = $"see what the shrink waits for: GET /{shrink.Index}/_ilm/explain and GET /_ilm/status; then run again"
+            select new Finding(ShrinkingName, text, remedy) { AwaitsWork = true };
+        return awaited.FirstOrDefault();
     }
 
     public static (ShardView Shard, CopyView Copy) FirstCopyOn(ReshapeView view, SlotSet slots)

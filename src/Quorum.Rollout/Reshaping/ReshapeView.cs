@@ -1,3 +1,5 @@
+using Quorum.Rollout.Rules;
+
 namespace Quorum.Rollout.Reshaping;
 
 /// <summary>
@@ -23,6 +25,7 @@ internal sealed class ReshapeView
         Declared = Layout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
         Present = Layout.Of(Goal, PresentRoles);
         Changing = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
+        Shrinking = SlotSet.Of(IlmWork.Shrinks(cluster).Select(shrink => shrink.Slot));
     }
 
     /// <summary>
@@ -67,6 +70,11 @@ internal sealed class ReshapeView
     /// <summary>The slots that stay in the cluster, but whose master or data roles change.</summary>
     public SlotSet Changing { get; }
 
+    /// <summary>
+    /// The slots on which ILM is shrinking an index. They must not be drained: the new index can start only there, and would be red.
+    /// </summary>
+    public SlotSet Shrinking { get; }
+
     /// <summary>The slots that are being removed and are still running, or that ECS may start at any moment.</summary>
     public SlotSet ToStop => Shape.Leaving - Slots.Missing - Slots.Stopped - Slots.Stopping;
 
@@ -109,7 +117,11 @@ internal sealed class ReshapeView
     /// <summary>Returns the slots that hold a copy, or that a copy is moving to.</summary>
     public SlotSet WithCopies(SlotSet slots) => slots.Where(slot => Cluster.Shards.Any(shard => shard.Touches(SlotSet.Of(slot))));
 
-    public SlotSet NeedingFilter(SlotSet slots) => slots - Marks.Filtered - Marks.FilteredByOthers;
+    public SlotSet NeedingFilter(SlotSet slots)
+    {
+        var doubtful = Cluster.ExclusionsNeedRepair ? slots & Marks.Filtered : SlotSet.Empty;
+        return (slots - Marks.Filtered - Marks.FilteredByOthers) | doubtful;
+    }
 
     /// <summary>
     /// Returns the slots that Quorum should now register for removal with Elasticsearch's node shutdown API. A slot must hold no shards by

@@ -1,4 +1,5 @@
 using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
 using static Quorum.Foundation.Words;
 
 namespace Quorum.Rollout.Reshaping;
@@ -19,7 +20,8 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     /// <summary>
     /// The cluster-wide allocation filter as the user set it, without the node names that Quorum adds temporarily to drain slots.
     /// </summary>
-    private readonly AllocationFilter? _common = view.Marks.Hidden([]).Filter;
+    private readonly AllocationFilter? _common =
+        AllocationFilter.Of([.. view.Marks.Hidden([]).StuckSettings, .. view.Cluster.ConfiguredFilters]);
 
     public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
 
@@ -106,8 +108,10 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
     /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
     private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
     {
+        // A shrink pins its index only for a while, and the drain waits for it.
         var moving = pool.Shards
             .GroupBy(shard => shard.Index)
+            .Where(index => !IlmWork.IsPartOfAShrink(view.Cluster, index.Key))
             .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
             .Where(index => Places(pool, Copies(index)) >= Copies(index));
 
@@ -121,7 +125,7 @@ internal sealed class Room(ReshapeView view, Layout before, Layout after, SlotSe
                    $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
                    "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
                        + $"PUT /{same.First().Index}/_settings"
-                       + (_common is null ? "" : "; for a cluster-wide filter, use PUT /_cluster/settings"));
+                       + (_common is null ? "" : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
     }
 
     private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)

@@ -30,7 +30,7 @@ internal static class Tidying
     private static SlotSet InProgress(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
 
     private static SlotSet Draining(ReshapeView view) =>
-        InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot));
+        InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
 
     /// <summary>
     /// Returns the next step that deletes Quorum's obsolete allocation filters, shutdown records or voting exclusions. Those of a stopping

@@ -43,11 +43,12 @@ internal static class CopyRules
     public static Obstacle? ZeroReplicas(RollView view, SlotSet set)
     {
         var restarting = view.Record.SetsDone == 0 && view.CanBeRefusedWhole ? set | view.Outdated : set;
+        var replicated = view.Cluster.Shards.Where(shard => !shard.LacksReplica).Select(shard => shard.Index).Distinct();
         Obstacle? passing = null;
         foreach (var shard in view.Cluster.Shards)
         {
             if (!shard.LacksReplica || !shard.Touches(restarting)) continue;
-            if (IlmWork.IsBeingBuilt(view.Cluster, shard.Index))
+            if (IlmWork.IsBeingBuilt(shard.Index, replicated))
             {
                 if (shard.Touches(set)) passing ??= BeingBuilt(view, shard);
                 continue;

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace Quorum.Rollout.Rules;
 
 /// <summary>Recognises what index lifecycle management is doing, from its steps and from the names that it gives new indices.</summary>
-internal static class IlmWork
+internal static partial class IlmWork
 {
     private const string Shrunk = "shrink-", Downsampled = "downsample-", MergeClone = "fm-clone-";
 
@@ -17,13 +19,25 @@ internal static class IlmWork
     /// Returns true for an index that ILM is building for a downsample or a force merge. Such an index temporarily has no replicas, but its
     /// data is still in the replicated source index.
     /// </summary>
-    public static bool IsBeingBuilt(ClusterSnapshot cluster, string index)
+    /// <param name="replicated">The names of the indices that have replicas.</param>
+    public static bool IsBeingBuilt(string index, IEnumerable<string> replicated)
     {
         if (!index.StartsWith(Downsampled, StringComparison.Ordinal) && !index.StartsWith(MergeClone, StringComparison.Ordinal))
             return false;
 
-        return cluster.Shards.Any(source => !source.LacksReplica && IsNamedAfter(index, WithoutInterval(source.Index)));
+        return replicated.Select(FirstName).Contains(FirstName(index));
     }
+
+    /// <summary>Returns each index that is being shrunk, with the slot to which ILM has pinned it.</summary>
+    public static IEnumerable<(string Index, int Slot)> Shrinks(ClusterSnapshot cluster) =>
+        from index in cluster.Shrinking
+        let id = cluster.Shards.FirstOrDefault(shard => shard.Index == index)?.Filter?.RequiredId
+        from slot in cluster.Joined.AsEnumerable()
+        where cluster.Nodes[slot]!.Id == id
+        select (index, slot);
+
+    public static bool IsPartOfAShrink(ClusterSnapshot cluster, string index) =>
+        cluster.Shrinking.Any(source => index == source || IsShrunkFrom(index, source));
 
     /// <summary>
     /// Finds the ILM shrinks that would deadlock an upgrade. A roll normally waits for a shrink, but these shrinks are themselves waiting
@@ -42,7 +56,7 @@ internal static class IlmWork
         if (source is []) return SlotSet.Empty;
 
         // Let any slot restart if the shrunken index's replicas need an upgraded node. The shrink cannot finish without them.
-        var target = shards.Where(shard => shard.Index.StartsWith(Shrunk, StringComparison.Ordinal) && IsNamedAfter(shard.Index, index));
+        var target = shards.Where(shard => IsShrunkFrom(shard.Index, index));
         if (target.Any(shard => shard.Unassigned > 0 && ClusterRules.OnlyOlderNodesAreFree(view, shard))) return view.Goal.All;
 
         // A shrink first gathers the index's shards on one node. If that node's version is too old to receive them, let the roll upgrade
@@ -53,11 +67,13 @@ internal static class IlmWork
         return isTooOld ? pinned : SlotSet.Empty;
     }
 
-    private static bool IsNamedAfter(string index, string source) => index.EndsWith($"-{source}", StringComparison.Ordinal);
+    private static bool IsShrunkFrom(string index, string source) =>
+        index.StartsWith(Shrunk, StringComparison.Ordinal) && index.EndsWith($"-{source}", StringComparison.Ordinal);
 
-    /// <summary>
-    /// Removes a prefix such as <c>downsample-1h-</c> from an index name. ILM replaces this prefix when it downsamples the index again.
-    /// </summary>
-    private static string WithoutInterval(string index) =>
-        index.StartsWith(Downsampled, StringComparison.Ordinal) ? index.Split('-', 3)[^1] : index;
+    /// <summary>Removes ILM's prefixes from a name. A downsample may keep or drop those of its source.</summary>
+    private static string FirstName(string index) => Prefixes().Replace(index, "");
+
+    // A random ID has four characters, and can contain a hyphen. Early versions used one for downsamples too.
+    [GeneratedRegex("^(downsample-[0-9]+(ms|[smhd])-|(shrink|fm-clone|downsample)-.{4}-)+")]
+    private static partial Regex Prefixes();
 }

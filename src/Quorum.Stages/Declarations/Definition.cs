@@ -9,6 +9,9 @@ namespace Quorum.Declarations;
 /// <param name="Place">The file and line. It is empty for a definition that the cluster stores.</param>
 internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
 {
+    /// <summary>Fleet names a policy after its data stream. A team's copy has another name, but keeps Fleet's mark.</summary>
+    private static readonly Vocabulary FleetPolicies = new("*-*.*_policy logs-endpoint.*");
+
     /// <summary>The account of a declared user. It is null for every other definition.</summary>
     public Account? Account { get; init; }
 
@@ -91,7 +94,9 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     {
         ("metadata._reserved", "true") => true,
         ("metadata.managed_by", "quorum") => true,
+        _ when Id.IsCustom => false,
         ("_meta.managed_by", "fleet") => true,
+        ("policy._meta.managed_by", "fleet") => FleetPolicies.Has(Id.Name),
         ("_meta.managed" or "policy._meta.managed", "true") => BuiltIns.ManagedNames.Has(Id.Name),
         _ => false,
     };

@@ -13,6 +13,11 @@ internal static class ElasticManaged
     private static readonly Vocabulary Unmarked =
         new("kibana-event-log-policy kibana_sample_data_* xpack_monitoring_*");
 
+    /// <summary>Names that Elastic's products use, but that a team may use too.</summary>
+    private static readonly Vocabulary Families = new(
+        "*@* agentless* ai-* apm* behavioral_analytics* elastic* ent-search* entities* fleet* kibana* ml-* profiling* search-*",
+        "security* slo* synthetics*");
+
     /// <summary>Settings that Elasticsearch sets by itself: a usage flag, and the settings that it archives after an upgrade.</summary>
     private static readonly Vocabulary OwnSettings = new("logsdb.prior_logs_usage archived.*");
 
@@ -23,7 +28,7 @@ internal static class ElasticManaged
         if (Unmarked.Has(name) || CallsItselfInternal(stored.Body)) return true;
 
         // A user's definition can have the same name as one of Elastic's, so check the content too.
-        return BuiltIns.ManagedNames.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
+        return Families.Has(name) && (IsForSystemIndices(stored) || IsPlaceholder(stored));
     }
 
     // _meta.managed does not prove that Elastic created a definition: other projects set it too, and a user's copy keeps it.

@@ -8,14 +8,17 @@ namespace Quorum.Declarations;
 /// <param name="Wrapper">The field that holds the definition in Elasticsearch's response.</param>
 internal sealed record Kind(string Folder, string Noun, string Api, string? Wrapper = null)
 {
+    /// <summary>The size limit for word lists and mappings. An indented ECS mapping has about half a MiB.</summary>
+    private const int Large = 2 << 20;
+
     public static readonly Kind
         Setting = new("settings", "setting", "/_cluster/settings"),
         Ilm = new("ilm", "lifecycle policy", "/_ilm/policy", "policy"),
-        Synonyms = new("synonyms", "synonym set", "/_synonyms") { PlainExtension = ".txt", MaxBytes = 2 << 20 },
+        Synonyms = new("synonyms", "synonym set", "/_synonyms") { PlainExtension = ".txt", MaxBytes = Large },
         Script = new("scripts", "stored script", "/_scripts") { PlainExtension = ".mustache" },
         Pipeline = new("ingest", "ingest pipeline", "/_ingest/pipeline"),
-        Component = new("component-templates", "component template", "/_component_template", "component_template"),
-        Template = new("index-templates", "index template", "/_index_template", "index_template"),
+        Component = new("component-templates", "component template", "/_component_template", "component_template") { MaxBytes = Large },
+        Template = new("index-templates", "index template", "/_index_template", "index_template") { MaxBytes = Large },
         Slm = new("slm", "snapshot policy", "/_slm/policy", "policy"),
         Role = new("roles", "role", "/_security/role"),
         User = new("users", "user", "/_security/user"),
@@ -73,6 +76,9 @@ internal sealed record Id(Kind Kind, string Name)
     public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}";
 
     public bool IsQuorums => Name.Split('-', '_')[0] == "quorum";
+
+    /// <summary>Elasticsearch and Fleet leave the definitions with this suffix to the user, and include them in their own.</summary>
+    public bool IsCustom => Name.EndsWith("@custom", StringComparison.Ordinal);
 
     public override string ToString() => $"{Kind.Noun} {Name.ReplaceLineEndings(" ")}";
 }

@@ -24,7 +24,7 @@ internal sealed class Objections
         {
             if (!content.Has(definition)) Check(definition, present);
             present[definition.Id] = definition;
-            if (definition.Id.Kind == Kind.Template) CheckReplicas(definition, present);
+            if (definition.Id.Kind == Kind.Template || IsPartOfAnUndeclared(definition, declared)) CheckReplicas(definition, present);
         }
 
         CheckWatermarks(declared, present);
@@ -159,6 +159,15 @@ internal sealed class Objections
             Add(Refusals, definition, $"{name} is not a known {what}", $"did you mean {meant}?");
         else if (!known.Has(name))
             Add(Warnings, definition, $"Quorum does not know the {what} {name}", "check its spelling");
+    }
+
+    /// <summary>Returns true for a component of an index template that has no file, such as the built-in <c>logs</c>.</summary>
+    private bool IsPartOfAnUndeclared(Definition component, IReadOnlyList<Definition> declared)
+    {
+        if (component.Id.Kind != Kind.Component) return false;
+
+        var undeclared = _content.Stored.Values.ExceptBy(declared.Select(each => each.Id), stored => stored.Id);
+        return component.Id.IsCustom || undeclared.Any(stored => stored.Id.Kind == Kind.Template && stored.Uses.Contains(component.Id));
     }
 
     private void CheckReplicas(Definition template, Dictionary<Id, Definition> present)

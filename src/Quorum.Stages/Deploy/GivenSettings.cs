@@ -55,7 +55,7 @@ public static class GivenSettings
     /// cluster, whose slots may differ.
     /// </summary>
     internal static IEnumerable<string> OfTheSlots(QuorumSettings settings, IEnumerable<Command> commands) =>
-        commands.Any(command => command.DeploysAs is not null) ? TierOverlap.Warnings(settings.Infra.Slots) : [];
+        commands.Any(command => command.DeploysAs is not null) ? RoleWarnings.Of(settings.Infra.Slots) : [];
 
     /// <summary>Returns the settings that have no effect because every node group overrides them.</summary>
     internal static IEnumerable<InputProblem> WithoutEffect(QuorumSettings settings, BuildInput input) =>

@@ -48,6 +48,7 @@ internal sealed class ConfigFolder(ImageLayout layout, SettingsReview review, Pl
         _options.ReadVariables(BuildContext.DockerfileName, variables);
         _options.CheckHeap(nodes);
         _options.CheckRemoved(majorVersion);
+        if (review.IsStockImage) _options.CheckLogFolders();
         WarnIfSettingsAreReplaced(entries);
         return context with { Entries = entries };
     }

@@ -241,12 +241,11 @@ internal sealed class ClusterKibana(StageContext context, ProvisionedCluster clu
                     + $"These nodes are older or missing: {Words.List(behind)}.",
                 $"to see the nodes, run {Advice.Status}; to finish the roll, run {Advice.Deploy}");
 
-        var settings = await client.SettingsAsync(cancellation);
-        var allocation = settings.Given(Allocation);
-        if (allocation is not (null or "all"))
+        var settings = await client.EffectiveSettingsAsync(cancellation);
+        if (settings.Allocation != AllocationEnable.All)
             throw new StageException(
                 $"Kibana {version} was not started: its saved object migration would never finish, "
-                    + $"because {Allocation} is {allocation}.",
+                    + $"because {Allocation} is {settings.Effective(Allocation)}.",
                 $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
     }
 

@@ -4,6 +4,7 @@ using Quorum.Foundation;
 using Quorum.Infra.Kibana;
 using Quorum.Kibana;
 using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
 using Quorum.Running;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Choice;
@@ -117,8 +118,8 @@ internal sealed class StateRestore(RestoreSession session)
     private async Task RequireFinishableAsync(RestorePlan plan)
     {
         var needsShards = plan.Pending.Count > 0 || plan.Features.Any(name => name != RestoreRequest.GlobalState);
-        var settings = await session.Client.SettingsAsync(Cancellation);
-        if (needsShards && settings.Given(Allocation) == "none")
+        var settings = await session.Client.EffectiveSettingsAsync(Cancellation);
+        if (needsShards && settings.Allocation == AllocationEnable.None)
             throw new StageException(
                 $"Nothing was changed: the cluster setting {Allocation} is none, so no restored shard would start.",
                 $"unless somebody still needs the setting, reset it: {Superuser.Reset(Allocation)}, then run {Advice.Again}");
@@ -145,6 +146,7 @@ internal sealed class StateRestore(RestoreSession session)
         var names = restored.Keys.Union(record.Placement.Keys);
         var previous = names.ToDictionary(name => name, name => record.Placement.GetValueOrDefault(name));
         if (previous.Count > 0) await session.Client.PutSettingsAsync(previous, Cancellation);
+        if (previous.Keys.Any(Exclusions.Includes)) await session.Client.ReapplyExclusionsAsync(Cancellation);
 
         await session.OwnSnapshots.EnsureAsync(Progress, Cancellation);
         await PutBackBackupAsync();

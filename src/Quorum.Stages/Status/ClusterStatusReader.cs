@@ -117,7 +117,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         {
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var stats = client.StatsAsync(cancellation);
-            var settings = client.SettingsAsync(cancellation);
+            var settings = client.EffectiveSettingsAsync(cancellation);
 
             var reader = new RoomReader(context.Settings, context.Clock, cluster.Infra);
             return await reader.ReadAsync(await stats, await settings, cancellation);

@@ -264,6 +264,7 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.WhyUnassignedAsync(homeless, default));
         await Call(() => Client.SearchForShardAsync("crowded", 0, default));
         await Call(() => Client.IsReplicaThrottledAsync("crowded", 0, default));
+        await Call(() => Client.ThrottledOnAsync("crowded", 0, default));
         await Call(() => Client.HasPlaceForReplicaAsync("crowded", 0, default));
         await Call(() => Client.ShardsOfAsync(["crowded"], default));
         await Call(() => Client.RoughCountsAsync(default));
@@ -273,7 +274,8 @@ internal sealed class ApiTour(RecordedCluster cluster)
         await Call(() => Client.CancelArrivalAsync("crowded", 0, replica.NodeName!, default));
         var settings = new Dictionary<string, string?> { ["cluster.routing.allocation.enable"] = "all" };
         await Call(() => Client.PutSettingsAsync(settings, default));
-        await Call(() => Client.ConfiguredExcludedNamesAsync(default));
+        await Call(() => Client.ReapplyExclusionsAsync(default));
+        await Call(() => Client.EffectiveSettingsAsync(default));
         await Call(() => Client.ChangeExcludedNamesAsync(_ => ["gone"], default));
         await Call(() => Client.ExcludeFromVotingAsync(["gone"], default));
         await Call(() => Client.ClearVotingExclusionsAsync(default));

@@ -30,6 +30,32 @@ public sealed class FitTests : IDisposable
     public void Dispose() => _team.Dispose();
 
     [Theory]
+    [InlineData("logs-app-*", "priority: 100", "refused: .*built-in index template logs .*same priority 100")]
+    [InlineData("*-app", "priority: 100", "refused: .*same priority 100")]
+    [InlineData("logs-app-*", "", @"warning: .*logs-\*-\*.*priority above 100")]
+    [InlineData("metrics-*", "priority: 99", "warning: .*built-in index template metrics")]
+    [InlineData("logs-app-*", "priority: 101", @"\A\z")]
+    [InlineData("logstash-*", "priority: 100", @"\A\z")]
+    [InlineData("*-app", "", @"\A\z")]
+    public void Template_BesideABuiltInTemplate_NeedsAHigherPriority(string pattern, string priority, string verdict) =>
+        Assert.Matches(verdict, Plan((Template, $"index_patterns: '{pattern}'\n{priority}")));
+
+    [Fact]
+    public void Template_WhileBuiltInTemplatesAreOff_MayHaveTheirPriority()
+    {
+        _team.Write(TeamFolder.Yml, "stack.templates.enabled: false");
+
+        Assert.Empty(Plan((Template, "index_patterns: logs-app-*\npriority: 100")));
+    }
+
+    [Theory]
+    [InlineData("logs@custom", 0, "warning: .*get no replica")]
+    [InlineData("traces-apm@custom", 0, "warning: .*get no replica")]
+    [InlineData("logs@custom", 1, @"\A\z")]
+    public void CustomComponent_WithoutReplicas_IsWarnedOf(string name, int replicas, string verdict) =>
+        Assert.Matches(verdict, Plan(($"component-templates/{name}.yml", $"template:\n settings:\n  number_of_replicas: {replicas}")));
+
+    [Theory]
     [InlineData("watermarks-in-bytes", "refused: cluster/settings.json line .*250gb is reached on a volume of 100 GiB")]
     [InlineData("template-no-node", "refused: .*hot.json line 1: no node .*require.data=hot")]
     [InlineData("ilm-harm", "warning: .*cheap.json line 1: the phase warm removes all replicas")]

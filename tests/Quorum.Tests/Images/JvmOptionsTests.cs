@@ -11,6 +11,19 @@ public sealed class JvmOptionsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Theory]
+    [InlineData("-Xlog:gc*,gc+age=trace:file=/var/log/elasticsearch/gc.log:utctime:filecount=32", true)]
+    [InlineData("9-:-Xlog:gc:/usr/share/elasticsearch/gc/gc.log", true)]
+    [InlineData("-Xloggc:/tmp/gc/gc.log", true)]
+    [InlineData("-Xlog:gc:file=gclogs/gc.log", true)]
+    [InlineData("8:-Xloggc:/var/log/elasticsearch/gc.log", false)]
+    [InlineData("-Xlog:gc:file=logs/gc.log", false)]
+    [InlineData("-Xlog:gc:file=/usr/share/elasticsearch/logs/gc.log", false)]
+    [InlineData("-Xlog:gc:file=/tmp/gc.log", false)]
+    [InlineData("-Xlog:all=warning:stderr:utctime", false)]
+    public void GcLog_InAFolderThatTheImageLacks_IsWarnedOf(string option, bool warns) =>
+        Assert.Equal(warns, _folder.Write(Heap, option).Read().Warnings.Any(warning => warning.Contains("writes a log")));
+
+    [Theory]
     [InlineData("-Xms2g -Xmx2g", "line 1: -Xms2g is followed by other text on the same line")]
     [InlineData("-Xms2g\n-Xmx2g # half", "line 2: -Xmx2g is followed by other text on the same line")]
     [InlineData("-Xms31g\n-Xmx31g", "line 2: -Xmx31g does not fit the 7168 MiB that Elasticsearch has on m6i.large")]

@@ -14,6 +14,16 @@ public sealed class SettingsFileTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public void IndexSetting_InTheFile_IsRefusedUnlessANodeMayAcceptIt()
+    {
+        using var team = new TeamFolder();
+
+        Assert.Contains("is an index setting", team.Write(TeamFolder.Yml, "index.number_of_shards: 3").Refusal());
+        Assert.Empty(team.Write(TeamFolder.Yml, "index.codec: best_compression").Read().Warnings);
+        Assert.DoesNotContain("reindex", Assert.Single(team.Write(TeamFolder.Yml, "index.of_a_plugin: 3").Read().Warnings));
+    }
+
     [Theory]
     [InlineData("node.roles: [ data_hot, data_content ]", 1, "without a master")]
     [InlineData("node:\n  roles:\n    - data", 2, "\"dedicatedMasters\": true")]

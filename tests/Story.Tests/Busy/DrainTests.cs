@@ -48,7 +48,7 @@ public sealed class DrainTests : LabScenario
         var during = await (await Lab.ClientAsync()).SettingsAsync(Lab.Cancellation);
         await Lab.MustAsync(Deploy);
 
-        Assert.Equal($"{theirs},{Old},{Old}.by-quorum", during.Effective(Filter));
+        Assert.Equal($"{theirs},{Old},{Old}.by-quorum", string.Join(',', during.Exclusions.Names));
         Assert.Equal(before, await Lab.SendAsync("GET", "/_cluster/settings"));
     }
 

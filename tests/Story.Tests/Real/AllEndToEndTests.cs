@@ -1,5 +1,6 @@
 using System.Globalization;
 using Quorum.Stories.BadDays;
+using Quorum.Stories.Busy;
 using Quorum.Stories.Declarations;
 using Quorum.Stories.Deploy;
 using Quorum.Stories.Logins;
@@ -44,6 +45,7 @@ internal static class AllEndToEndTests
         .. On(Nodes(6).With(("InfraOptions", "loadBalancer=true")), BalancerTests.All),
         .. On(Nodes(3), CertificateEndToEnd.All),
         .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
+        .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.Trials),
         .. On(Nodes(3).With(("InfraOptions", BackedUp.Options)), LostRegionTests.Trials),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
         .. On(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),

@@ -15,6 +15,21 @@ public sealed class LifecycleStepTests : LabScenario
     private ClusterModel Model => Lab.World.Get<SimulatedNodes>().Model;
 
     [Theory]
+    [InlineData("aged", "downsample-1h-aged", true)]
+    [InlineData("shrink-x-k2-downsample-1h-aged", "downsample-1d-aged", true)]
+    [InlineData("aged", "downsample-1h-middle-aged", false)]
+    public async Task SmokeAndRoll_OfAnIndexWithoutReplicas_RecogniseADownsample(string source, string target, bool isBeingBuilt)
+    {
+        await Lab.FillAsync(source, documents: 1, replicas: 1);
+        await Lab.FillAsync(target, documents: 1, replicas: 0);
+
+        var smoke = await Lab.RunAsync("Smoke --write-probe false");
+        var restart = await Lab.RunAsync("Restart --write-proof false", interruptAt: "zero-replicas");
+
+        Assert.Equal((isBeingBuilt, isBeingBuilt), (smoke.Succeeded, restart.Output.Contains("is still building")));
+    }
+
+    [Theory]
     [InlineData("ERROR")]
     [InlineData("check-not-write-index")]
     public async Task DeployAndRollback_WhileAShrinkHasPinnedNothing_DoNotWait(string step)

@@ -19,7 +19,7 @@ internal static class CopyRate
     /// <returns>Null when there is no limit.</returns>
     public static long? Of(NodeInfo node, ClusterSettings cluster)
     {
-        var given = cluster.Given(Setting) ?? node.Settings.GetValueOrDefault(Setting);
+        var given = cluster.On(node).Explicit(Setting);
         if (given is not null) return DiskWatermark.Bytes(given) is >= 1 and var bytes ? (long)bytes : null;
 
         return For((long)(Bandwidths.Min(name => DiskWatermark.Bytes(node.Settings.GetValueOrDefault(name) ?? "")) ?? 0));

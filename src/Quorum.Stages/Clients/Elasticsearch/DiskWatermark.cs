@@ -9,6 +9,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
     public const string LowSetting = "cluster.routing.allocation.disk.watermark.low";
 
     private const string HeadroomSetting = LowSetting + ".max_headroom";
+    private const string DefaultText = "85%", DefaultHeadroom = "200gb";
 
     /// <summary>Elasticsearch's own default.</summary>
     private static readonly DiskWatermark Default = new(0.85);
@@ -19,8 +20,13 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
     /// <summary>Returns the effective low watermark, or the default if the settings are unknown.</summary>
     public static DiskWatermark Low(ClusterSettings? settings)
     {
-        var headroom = settings?.Effective(HeadroomSetting);
-        return Parse(settings?.Effective(LowSetting)) with { Headroom = headroom is null ? null : Bytes(headroom) };
+        if (settings is null) return Default;
+
+        // The default headroom applies only while the watermark is set nowhere, whatever Elasticsearch reports.
+        var watermark = settings.Explicit(LowSetting, DefaultText);
+        var hasDefaultHeadroom = watermark is null && settings.Defaults.ContainsKey(HeadroomSetting);
+        var headroom = settings.Explicit(HeadroomSetting, DefaultHeadroom) ?? (hasDefaultHeadroom ? DefaultHeadroom : null);
+        return Parse(watermark) with { Headroom = headroom is null ? null : Bytes(headroom) };
     }
 
     /// <param name="text">E.g. <c>85%</c>, <c>0.85</c> or <c>20gb</c>; anything else counts as the default.</param>
@@ -28,7 +34,7 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
     {
         if (text is null) return Default;
         if (Number(text, "%") is { } percent) return new(percent / 100);
-        if (Number(text, "") is { } share) return share is > 0 and <= 1 ? new(share) : Default;
+        if (Number(text, "") is { } share and not 0) return share is > 0 and <= 1 ? new(share) : Default;
         return Default with { FreeBytes = Bytes(text) };
     }
 
@@ -44,7 +50,13 @@ public sealed record DiskWatermark(double UsedShare, double? FreeBytes = null, d
     internal static double? Bytes(string text) =>
         Units.Select(unit => (Number(text, unit.Prefix + "b") ?? Number(text, unit.Prefix)) * unit.Bytes).FirstOrDefault(size => size >= 0);
 
-    private static double? Number(string text, string unit) =>
-        text.EndsWith(unit, StringComparison.OrdinalIgnoreCase)
-        && double.TryParse(text.AsSpan(0, text.Length - unit.Length), CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static double? Number(string text, string unit)
+    {
+        var trimmed = text.AsSpan().Trim();
+        if (!trimmed.EndsWith(unit, StringComparison.OrdinalIgnoreCase)) return null;
+
+        // Java also reads 0.9d and 0.9f as numbers.
+        var digits = trimmed[..^unit.Length].TrimEnd("dDfF");
+        return double.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
 }

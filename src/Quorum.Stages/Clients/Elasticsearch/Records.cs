@@ -69,19 +69,6 @@ public sealed record NodeStats(
 /// <param name="Exclusions">Names of nodes that are excluded from voting.</param>
 public sealed record Coordination(string ClusterUuid, IReadOnlyList<string> LastCommitted, IReadOnlyList<string> Exclusions);
 
-/// <summary>Setting → value, by full name; lists joined by commas.</summary>
-public sealed record ClusterSettings(
-    IReadOnlyDictionary<string, string> Persistent,
-    IReadOnlyDictionary<string, string> Transient,
-    IReadOnlyDictionary<string, string> Defaults)
-{
-    /// <summary>What somebody set: transient before persistent; null when nobody did.</summary>
-    public string? Given(string name) => Transient.GetValueOrDefault(name) ?? Persistent.GetValueOrDefault(name);
-
-    /// <summary>The value in force; null when there is none.</summary>
-    public string? Effective(string name) => Given(name) ?? Defaults.GetValueOrDefault(name);
-}
-
 /// <summary>One entry of <c>GET /_nodes/shutdown</c>.</summary>
 /// <param name="Type"><c>RESTART</c>, <c>REMOVE</c>, <c>REPLACE</c> or <c>SIGTERM</c>.</param>
 public sealed record ShutdownRecord(string NodeId, string Type, string Reason);

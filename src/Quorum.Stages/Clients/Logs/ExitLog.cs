@@ -11,10 +11,12 @@ internal static class ExitLog
     private const string CausedBy = "Caused by: ";
     private const string EntryPoint = "quorum-entrypoint: ";
     private const string Fatal = "fatal exception while booting";
+    private const string FatalLater = "fatal error in thread";
+    private const string OutOfMemory = "java.lang.OutOfMemoryError";
 
     /// <summary>Phrases that mark a log line as the cause of a failure, with the most informative first.</summary>
     private static readonly string[] Marks =
-        ["bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", Fatal, "Error: ", "ERROR"];
+        [OutOfMemory, "bootstrap check failure", "Unrecognized VM option", CausedBy, "Exception: ", Fatal, "Error: ", "ERROR"];
 
     /// <returns>Null when no line gives a cause.</returns>
     public static string? Cause(IEnumerable<string> log)
@@ -36,7 +38,8 @@ internal static class ExitLog
     private static string? OfElasticsearch(List<string> lines)
     {
         // Exceptions before the fatal one are skipped, because they did not stop the node.
-        var fatal = lines.FindLastIndex(line => line.Contains(Fatal, StringComparison.Ordinal));
+        var fatal = lines.FindLastIndex(line =>
+            line.Contains(Fatal, StringComparison.Ordinal) || line.Contains(FatalLater, StringComparison.Ordinal));
 
         // The launcher ends every failure with "ERROR: Elasticsearch died" or the like, which gives no cause.
         var end = lines

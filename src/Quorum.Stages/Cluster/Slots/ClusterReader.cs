@@ -40,7 +40,7 @@ internal sealed class ClusterReader(
         return unread with
         {
             ShutdownRecords = RecordsOf(await Optional("node shutdown", client.ShutdownsAsync(cancellation))),
-            Allocation = withAllocation ? AllocationOf(await client.SettingsAsync(cancellation)) : unread.Allocation,
+            Allocation = withAllocation ? (await client.SettingsAsync(cancellation)).Allocation : unread.Allocation,
         };
     }
 
@@ -56,8 +56,9 @@ internal sealed class ClusterReader(
         var shutdownsRead = Optional("node shutdown", client.ShutdownsAsync(cancellation));
         var snapshots = client.RunningSnapshotsAsync(cancellation);
         await Task.WhenAll(healthRead, nodesRead, tableRead, settingsRead, statsRead, shutdownsRead, snapshots);
-        var ((health, reachedMaster), (layout, shards, gaveTable), settings) = (await healthRead, await tableRead, await settingsRead);
+        var ((health, reachedMaster), (layout, shards, gaveTable)) = (await healthRead, await tableRead);
         var (nodes, total) = await nodesRead;
+        var settings = (await settingsRead).On(nodes, layout.Master);
         var (voting, stats, shutdowns) = (layout.Voting, await statsRead, await shutdownsRead);
         var answers = new ClusterResponses(
             [voting.ClusterUuid, client.MembersCluster], layout.MasterId, [.. nodes.Select(node => node.Id)],
@@ -92,14 +93,11 @@ internal sealed class ClusterReader(
             AbsentVoters = absent,
             VotingExclusions = [.. voting.Exclusions],
             ShutdownRecords = RecordsOf(shutdowns),
-            Allocation = AllocationOf(settings),
-            StuckSettings =
-            [
-                .. from name in settings.Persistent.Keys.Union(settings.Transient.Keys)
-                   where name.Split('.') is ["cluster", "routing", "allocation", "require" or "include" or "exclude", ..]
-                   where settings.Given(name) is { Length: > 0 }
-                   select $"{name}={settings.Given(name)}",
-            ],
+            Allocation = settings.Allocation,
+            StuckSettings = [.. settings.GivenFilters],
+            ConfiguredFilters = [.. settings.ConfiguredFilters],
+            ExclusionsNeedRepair = settings.Exclusions.NeedRepair,
+            RecoveryLimits = settings.RecoveryLimits,
             MostPerNode = ShardTable.Limit(settings.Effective($"cluster.{ShardTable.MostPerNode}")),
             SnapshotsInFlight = (await snapshots).Count,
             Unsaved = Unsaved(await snapshots),
@@ -114,14 +112,6 @@ internal sealed class ClusterReader(
         .. (shutdowns ?? []).Select(record => new Rollout.ShutdownRecord(
             record.NodeId, slotOfId.GetValueOrDefault(record.NodeId, ClusterSnapshot.Foreign), record.Type, record.Reason)),
     ];
-
-    private static AllocationEnable AllocationOf(ClusterSettings settings) => settings.Effective("cluster.routing.allocation.enable") switch
-    {
-        "primaries" => AllocationEnable.Primaries,
-        "new_primaries" => AllocationEnable.NewPrimaries,
-        "none" => AllocationEnable.None,
-        _ => AllocationEnable.All,
-    };
 
     private static HashSet<(string, int)>? Unsaved(IReadOnlyList<RunningSnapshot> snapshots) =>
         snapshots.Any(snapshot => snapshot.Unsaved is null) ? null : [.. snapshots.SelectMany(snapshot => snapshot.Unsaved!)];

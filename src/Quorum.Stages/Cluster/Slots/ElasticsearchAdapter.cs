@@ -5,6 +5,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
+using Quorum.Rollout.Observing;
 
 namespace Quorum.Roll;
 
@@ -147,6 +148,24 @@ public sealed class ElasticsearchAdapter(
                 work.Add((each.Name, new(each.Copied, each.Bytes)));
         });
         return work.AggregateBy(each => each.Name, default(WorkDone), (sum, each) => sum.Plus(each.Done)).ToDictionary();
+    }
+
+    async ValueTask<Dictionary<string, WorkDone>> IElasticsearchPort.RecoveriesAsync(CancellationToken cancellation)
+    {
+        Dictionary<string, WorkDone> running = [];
+        await CallAsync(async client =>
+        {
+            foreach (var each in await client.RecoveriesAsync(cancellation))
+                running[Recoveries.NameOf(each.Index, each.Shard, each.TargetNode)] = new(each.BytesRecovered, each.Bytes);
+        });
+        return running;
+    }
+
+    async ValueTask<string[]> IElasticsearchPort.ThrottledOnAsync(string index, int shard, CancellationToken cancellation)
+    {
+        string[] names = [];
+        await CallAsync(async client => names = await client.ThrottledOnAsync(index, shard, cancellation));
+        return names;
     }
 
     /// <summary>

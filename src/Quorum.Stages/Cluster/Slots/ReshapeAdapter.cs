@@ -11,11 +11,7 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
         elasticsearch.CallAsync(client => client.PutRemovalAsync(nodeId, reason, cancellation));
 
     public ValueTask SetExcludedNamesAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
-        elasticsearch.CallAsync(async client =>
-        {
-            var configured = await client.ConfiguredExcludedNamesAsync(cancellation);
-            await client.ChangeExcludedNamesAsync(before => KeepingConfigured(configured, before, names), cancellation);
-        });
+        elasticsearch.CallAsync(client => client.ChangeExcludedNamesAsync(_ => names, cancellation));
 
     public ValueTask ExcludeFromVotingAsync(IReadOnlyList<string> names, CancellationToken cancellation) =>
         elasticsearch.CallAsync(client => client.ExcludeFromVotingAsync(names, cancellation));
@@ -33,18 +29,5 @@ internal sealed class ReshapeAdapter(ElasticsearchAdapter elasticsearch, EcsAdap
         await elasticsearch.CallAsync(
             async client => why = await client.WhyStuckAsync(shard.Index, shard.Number, primary, node, cancellation));
         return why;
-    }
-
-    /// <summary>
-    /// Returns the node names to exclude from shard allocation through the cluster settings API. A value set through the API overrides
-    /// <c>elasticsearch.yml</c>, so the result also includes the nodes that this file excludes. When the drain is over, the result is
-    /// empty, and the file applies again.
-    /// </summary>
-    private static IEnumerable<string> KeepingConfigured(string[] configured, string[] before, IReadOnlyList<string> wanted)
-    {
-        var areOnlyConfiguredLeft = wanted.SequenceEqual(configured.Except(Marks.Ours(before)));
-        if (wanted is [] || areOnlyConfiguredLeft) return [];
-
-        return before is [] ? configured.Union(wanted) : wanted;
     }
 }

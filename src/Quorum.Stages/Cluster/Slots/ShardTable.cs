@@ -130,7 +130,7 @@ public sealed class ShardTable
     {
         null => 1,
         "all" => copies,
-        _ => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : 1,
+        _ => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 1,
     };
 
     private sealed record Built(ClusterLayout Layout, Goal Goal, ImmutableArray<ShardView> Shards);

@@ -37,6 +37,8 @@ internal sealed class FitCheck
         _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
     }
 
+    private Version Version => new(_cluster.Version.Major, _cluster.Version.Minor);
+
     /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
     public IEnumerable<Misfit> Misfits()
     {
@@ -54,6 +56,7 @@ internal sealed class FitCheck
             .. Declared(Kind.Ilm).SelectMany(policy => OfPolicy(policy, indices)),
             .. Declared(Kind.Ilm).SelectMany(OfAwaitedPolicies),
             .. _declared.Select(OfBuiltInName),
+            .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Against),
             .. withSettings.SelectMany(template => AnalysisFiles.Missing(template, _cluster)),
             .. withSettings.SelectMany(OfSynonymSets),
             .. indices.Concat(ofComponents).Select(OfPlacement),
@@ -141,8 +144,7 @@ internal sealed class FitCheck
     private Misfit? OfBuiltInName(Definition definition)
     {
         var isNewCluster = _content.IsKnown && _content.Stored.Count == 0;
-        var version = new Version(_cluster.Version.Major, _cluster.Version.Minor);
-        if (!isNewCluster || !BuiltInNames.Has(definition.Id, version)) return null;
+        if (!isNewCluster || !BuiltInNames.Has(definition.Id, Version)) return null;
 
         return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
     }

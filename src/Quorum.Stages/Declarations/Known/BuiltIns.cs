@@ -26,13 +26,17 @@ internal static class BuiltIns
     ];
 
     /// <summary>
-    /// The name patterns of the templates, policies and pipelines that ship with Elasticsearch and Kibana. Quorum checks the name as well
-    /// as the flag <c>_meta.managed</c>, because anybody can set that flag.
+    /// The names of the templates, policies and pipelines that ship with Elasticsearch and Kibana. The flag <c>_meta.managed</c> alone
+    /// proves nothing, because a copy keeps it. So no pattern here may match what a team would call its copy, such as <c>logs-shop</c>.
     /// </summary>
     public static readonly Vocabulary ManagedNames = new(
-        "*@* *-days-default agentless* ai-* apm* behavioral_analytics* data-streams* ecs* elastic* ent-search*",
-        "entities* fleet* ilm-history* kibana* logs logs-* metrics metrics-* ml-* otel* profiling* search-* security*",
-        "slm-history* slo* synthetics* traces* watch-history*");
+    [
+        .. Policies(), .. Pipelines(), .. Components(), .. OfOpenTelemetry(), .. OfProducts(),
+        .. Signals.Append("traces").Select(signal => $"{signal}@template {signal}-otel@* {signal}-apm@* {signal}-apm.*@*"),
+        "*-apm.*-default_policy metrics-*.otel@template metrics-service_destination.*@template traces@lifecycle apm@pipeline agentless",
+        "behavioral_analytics-events-* elastic-connectors* ent-search-generic-ingestion entities_v* ilm-history ilm-history-?",
+        "profiling profiling-* search-acl-filter search-default-ingestion watch-history-ilm-policy*",
+    ]);
 
     /// <param name="api">The path of an API, such as <c>/_ilm/policy</c>.</param>
     /// <returns>The bodies of the built-in definitions, keyed by name.</returns>
@@ -48,7 +52,7 @@ internal static class BuiltIns
         {
             "/_ilm/policy" => Policies().Select(name => (name, policy)),
             "/_ingest/pipeline" => Pipelines().Select(name => (name, pipeline)),
-            "/_component_template" => Components().Select(name => (name, Component(name))),
+            "/_component_template" => Components(version).Select(name => (name, Component(name))),
             "/_index_template" => Signals.Select(signal => (signal, Template(signal, hasNewNames))),
             "/_security/role" => Roles.Select(name => (name, role)),
             _ => [],
@@ -77,6 +81,35 @@ internal static class BuiltIns
         "metrics-tsdb-settings", "metrics@tsdb-settings", "traces@mappings", "traces@settings",
         "otel@mappings", "otel@settings", "apm@mappings", "apm@settings",
     ];
+
+    private static IEnumerable<string> Components(Version version) => Components()
+        .Concat(version >= new Version(8, 16) ? OfOpenTelemetry() : [])
+        .Concat(version >= new Version(8, 19) ? OfProducts() : []);
+
+    private static string[] OfOpenTelemetry() =>
+        ["logs-otel@mappings", "metrics-otel@mappings", "traces-otel@mappings", "semconv-resource-to-ecs@mappings", "ecs-tsdb@mappings"];
+
+    /// <summary>Returns the components for APM and Elastic's other products, as far as Elasticsearch 8.19 has them.</summary>
+    private static IEnumerable<string> OfProducts()
+    {
+        string[] summaries = ["service_destination", "service_summary", "service_transaction", "transaction"];
+        string[] intervals = ["1m", "10m", "60m"];
+        string[] mapped = ["logs-apm.error", "traces-apm", "traces-apm.rum"];
+        string[] streams =
+        [
+            .. mapped, "logs-apm.app", "metrics-apm.app", "metrics-apm.internal", "traces-apm.sampled",
+            .. summaries.SelectMany(summary => intervals.Select(interval => $"metrics-apm.{summary}.{interval}")),
+        ];
+        return
+        [
+            .. streams.Select(stream => $"{stream}-fallback@ilm"),
+            .. mapped.Select(stream => $"{stream}@mappings"),
+            .. summaries.Select(summary => $"metrics-apm.{summary}@mappings"),
+            "apm-10d@lifecycle", "apm-90d@lifecycle", "apm-180d@lifecycle", "apm-390d@lifecycle",
+            "logs-apm@settings", "metrics-apm@mappings", "metrics-apm@settings",
+            "agentless@mappings", "agentless@settings", "kibana-reporting@settings",
+        ];
+    }
 
     private static object Component(string name)
     {

@@ -23,7 +23,7 @@ internal sealed class DeploymentPlanner(StageContext context)
         var kept = await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), facts.Infra, cancellation);
         var effects = EffectsOf(facts);
         string[] revertWarnings = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
-        var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(TierOverlap.Warnings(Settings.Infra.Slots));
+        var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
 
         // Warn about unused overrides of safety checks only if nothing was refused. A refusal skips the later checks, which might have
         // needed those overrides.

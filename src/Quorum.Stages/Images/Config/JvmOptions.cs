@@ -14,6 +14,7 @@ internal sealed partial class JvmOptions(Findings findings)
     private static readonly string[] ReadVariableNames = ["ES_JAVA_OPTS", "_JAVA_OPTIONS"];
 
     private readonly List<(string File, int Line, string Name)> _removed = [];
+    private readonly List<(string File, int Line, string Path)> _logs = [];
 
     private bool _ignoresUnknown;
     private Heap? _initial;
@@ -97,6 +98,16 @@ internal sealed partial class JvmOptions(Findings findings)
         }
     }
 
+    /// <summary>Warns of logs that Java could not open in Elastic's image. Call this after the last file has been read.</summary>
+    public void CheckLogFolders()
+    {
+        foreach (var (file, line, path) in _logs.Where(log => !WritableFile().IsMatch(log.Path)))
+        {
+            var problem = $"this option writes a log to {path}, but the image has no such writable folder, so Java would not start";
+            findings.Warn(file, line, problem, "delete the option, or write the log into /usr/share/elasticsearch/logs");
+        }
+    }
+
     private void ReadLine(string file, int line, string text)
     {
         var match = Option().Match(text);
@@ -126,6 +137,10 @@ internal sealed partial class JvmOptions(Findings findings)
         else if (Removed().IsMatch(option))
         {
             _removed.Add((file, line, start));
+        }
+        else if (LogOption().Match(option) is { Success: true } log)
+        {
+            _logs.Add((file, line, log.Groups["path"].Value));
         }
         else
         {
@@ -176,6 +191,13 @@ internal sealed partial class JvmOptions(Findings findings)
 
     [GeneratedRegex("^-X((?<max>mx|X:MaxHeapSize=)|ms|X:InitialHeapSize=)")]
     private static partial Regex HeapOption();
+
+    [GeneratedRegex("""^-Xlog(gc|:[^:]*):(file=)?"?(?<path>[^:"]+)""")]
+    private static partial Regex LogOption();
+
+    // A name without a folder may also be stdout or stderr. The launcher replaces variables such as ${ES_TMPDIR}.
+    [GeneratedRegex(@"^(/dev/|/proc/|\$)|^((/var)?/tmp/|(/usr/share/elasticsearch/|\./)?((logs|data|config)/)?)[^/]+\z")]
+    private static partial Regex WritableFile();
 
     // Matches options that were removed from Java but are common in the jvm.options files of older clusters.
     [GeneratedRegex("""

@@ -10,10 +10,11 @@ namespace Quorum.Images.Config;
 internal sealed class KnownSettings
 {
     private const string Prefix = "Quorum.Settings.";
-    private const string Modules = "modules";
+    private const string Modules = "modules", Index = "index";
     private const int MaxTypingMistakes = 2;
 
     private static readonly string[] OfModules = Load(Modules);
+    private static readonly string[] OfIndices = Load(Index);
 
     private static readonly KnownSettings[] Lists =
     [
@@ -39,6 +40,9 @@ internal sealed class KnownSettings
 
     /// <summary>Returns true if any known version of Elasticsearch declares the setting.</summary>
     public static bool IsDeclared(string name) => Lists.Any(list => Matches(list._names, name));
+
+    /// <summary>Returns true for an index setting that no known version accepts as a node setting.</summary>
+    public static bool IsOnlyForIndices(string name) => Family(name) == Index && Matches(OfIndices, name) && !IsDeclared(name);
 
     public bool Has(string name) => Matches(_names, name) || Matches(OfModules, name);
 
@@ -69,6 +73,7 @@ internal sealed class KnownSettings
     {
         var candidates =
             from pattern in _names.Concat(OfModules)
+            where Family(name) != Index || !pattern.Contains('*')
             let known = Fill(pattern, name)
             let allowed = Math.Min(maxDistance, pattern.Length / 4)
             where Math.Abs(known.Length - name.Length) <= allowed

@@ -67,6 +67,8 @@ internal static partial class PipelineSettings
         ("xpack.security.http.ssl.client_authentication", [var mode])
             when mode.Equals("required", StringComparison.OrdinalIgnoreCase) =>
             Refused("would lock out the health check and Quorum", "the health check and Quorum have no client certificate"),
+        var (name, _) when KnownSettings.IsOnlyForIndices(name) =>
+            Refused("is an index setting, with which no node starts", "set it in a template in cluster/index-templates"),
         var (name, _) => AgainstTls(name),
     };
 

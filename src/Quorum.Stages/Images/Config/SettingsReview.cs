@@ -11,6 +11,8 @@ internal sealed partial class SettingsReview(
 {
     private string _file = SettingsFile.Path;
 
+    public bool IsStockImage => stockImage;
+
     /// <returns>The settings to keep.</returns>
     public List<Setting> Check(string file, IReadOnlyList<Setting> settings)
     {

@@ -45,7 +45,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
 
     private async Task<Dictionary<string, TimeSpan>> RetentionsAsync(CancellationToken cancellation)
     {
-        var settings = await client.SettingsAsync(cancellation);
+        var settings = await client.EffectiveSettingsAsync(cancellation);
         var retentions = new Dictionary<string, TimeSpan>();
         foreach (var (stream, own) in await client.StreamRetentionsAsync(cancellation))
         {
@@ -55,8 +55,7 @@ internal sealed class RestoredRetentions(ElasticsearchClient client, IClock cloc
 
         return retentions;
 
-        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(
-            settings.Transient.GetValueOrDefault($"{OfCluster}.{name}") ?? settings.Persistent.GetValueOrDefault($"{OfCluster}.{name}"));
+        TimeSpan? Limit(string name) => LifecycleRule.SpanOf(settings.Explicit($"{OfCluster}.{name}"));
     }
 
     /// <summary>

@@ -37,9 +37,9 @@ public sealed record RestoreSite(
 
     public static async Task<RestoreSite> ReadAsync(ElasticsearchClient client, CancellationToken cancellation)
     {
-        var settings = await client.SettingsAsync(cancellation);
+        var settings = await client.EffectiveSettingsAsync(cancellation);
         var low = DiskWatermark.Low(settings);
-        var nodes = await client.NodesAsync(cancellation);
+        var nodes = settings.Nodes;
         var indices = (await client.IndexSettingsAsync(cancellation)).ToDictionary(index => index.Name);
         var names = await client.NamesInUseAsync(cancellation);
 

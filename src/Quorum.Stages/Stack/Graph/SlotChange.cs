@@ -118,7 +118,8 @@ public sealed record SlotChange(
             .With("--curl-method", "PUT")
             .With("--curl-body", exclusion)
             .With("--curl-as", "elastic");
-        return $"or move the shards away with this request (it overwrites exclude._name, so add any names that are already set): "
+        return $"or move the shards away with this request (it overwrites exclude._name, so add any names that are already set; "
+            + $"Elasticsearch also switches off any other exclude filter whose value the request does not change): "
             + $"{exclude}\n"
             + $"then repeat your command once the shards have moved. Afterwards, set exclude._name back to its previous value. "
             + $"To watch the shards move, run {Advice.To("Curl", "/_cat/shards")}";

@@ -2,6 +2,7 @@ using System.Globalization;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Rollout.Rules;
 using Quorum.Smoke;
 using static Quorum.Smoke.Finding;
 using Finding = Quorum.Smoke.Finding;
@@ -77,6 +78,8 @@ internal static class DataChecks
         var shards = copies.GroupBy(copy => copy.ShardName).ToList();
         if (shards.Count == 0) return Skip("there is no shard yet");
         var inRepository = shards.RemoveAll(shard => shard.Count() == 1 && seen.Mounted.Contains(shard.First().Index));
+        var replicated = shards.Where(shard => shard.Count() > 1).Select(shard => shard.First().Index).ToHashSet();
+        var building = shards.RemoveAll(shard => shard.Count() == 1 && IlmWork.IsBeingBuilt(shard.First().Index, replicated));
         var accepted = shards.RemoveAll(shard => shard.Count() == 1 && expected.AcceptsZeroReplicas);
         var narrow = from shard in shards
                      where Zones(shard, seen.Zones) < 2 && !IsBeingMade(shard)
@@ -86,6 +89,7 @@ internal static class DataChecks
             ? Fail($"{found.Count} of {shards.Count} shards would not survive the loss of a zone: {Some(found)}")
             : Pass($"{Words.Count(shards.Count, "shard")}, each in two zones or more"
                 + (inRepository > 0 ? $"; {inRepository} more mounted from snapshots" : "")
+                + (building > 0 ? $"; ILM is building {building} more from indices that have replicas" : "")
                 + (accepted > 0 ? $"; {accepted} more have no replica, which SkipRules allows" : ""));
     }
 
@@ -116,7 +120,7 @@ internal static class DataChecks
         return Of(problems, $"awareness by zone is forced across {string.Join(", ", zones)}");
 
         string[] Values(NodeInfo node, string name) =>
-            (settings.Given(name) ?? node.Settings.GetValueOrDefault(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
+            (settings.On(node).Explicit(name) ?? "").Split(',', StringSplitOptions.TrimEntries);
     }
 
     private static string MakeRoom(string settings) =>

@@ -171,6 +171,7 @@ public sealed record SmokeObservation
             Certificates = await certificates,
             Trusted = trusted,
         };
+        if (seen.Settings.Value is { } reported) seen = seen with { Settings = reported.On(seen.Nodes.Value ?? [], seen.Master.Value) };
         if (seen.Health.Value is { } counted) counts.Add(counted.NumberOfNodes);
         string[] names = [.. (seen.Nodes.Value ?? []).Select(node => node.Name)];
         return (seen, new([seen.Coordination.Value?.ClusterUuid, client.MembersCluster], seen.Master.Value, names, counts));

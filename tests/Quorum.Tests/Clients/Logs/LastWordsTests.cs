@@ -25,6 +25,10 @@ public sealed class LastWordsTests
     [InlineData("quorum-entrypoint: starting|bootstrap check failure [1] of [1]: too low|ERROR: Elasticsearch died",
         "bootstrap check failure [1] of [1]: too low")]
     [InlineData("quorum-entrypoint: starting|ERROR: Elasticsearch exited unexpectedly", null)]
+    [InlineData("Caused by: a.BException: old|Terminating due to java.lang.OutOfMemoryError: Java heap space|ERROR: Elasticsearch exited",
+        "Terminating due to java.lang.OutOfMemoryError: Java heap space")]
+    [InlineData("JVM arguments [-XX:+ExitOnOutOfMemoryError]|a.BException: setting [x]", "a.BException: setting [x]")]
+    [InlineData("Caused by: a.BException: old|fatal error in thread [main], exiting|java.io.IOError: disk", "java.io.IOError: disk")]
     [InlineData("started|stopped", null)]
     public void Cause_OfAFailedStart_IsItsMostTellingLine(string log, string? cause) =>
         Assert.Equal(cause, ExitLog.Cause(log.Split('|')));

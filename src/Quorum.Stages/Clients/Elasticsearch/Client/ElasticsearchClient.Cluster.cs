@@ -97,6 +97,14 @@ public sealed partial class ElasticsearchClient
     /// <summary>With default values, e.g. of the disk watermarks.</summary>
     public Task<ClusterSettings> SettingsAsync(CancellationToken cancellation) => SettingsAsync(withDefaults: true, cancellation);
 
+    /// <summary>Returns the settings as the elected master applies them, including those of its <c>elasticsearch.yml</c>.</summary>
+    internal async Task<ClusterSettings> EffectiveSettingsAsync(CancellationToken cancellation)
+    {
+        var (settings, nodes, master) = (SettingsAsync(cancellation), NodesAsync(cancellation), MasterAsync(cancellation));
+        await Task.WhenAll(settings, nodes, master);
+        return (await settings).On(await nodes, await master);
+    }
+
     internal async Task<ClusterSettings> SettingsAsync(bool withDefaults, CancellationToken cancellation)
     {
         var wire = await GetAsync<Dictionary<string, Dictionary<string, JsonElement>>>(

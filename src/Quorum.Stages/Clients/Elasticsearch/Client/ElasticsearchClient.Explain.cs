@@ -6,29 +6,44 @@ namespace Quorum.Elasticsearch;
 // This part explains why a shard copy is unassigned.
 public sealed partial class ElasticsearchClient
 {
+    /// <summary>The deciders that refuse some nodes in a healthy cluster too. The last is the least likely to be the cause.</summary>
+    private static readonly string[] UsualDeciders = ["filter", "awareness", "same_shard", "data_tier"];
+
     internal async Task<CopyDiagnosis> DiagnoseAsync(ShardCopy copy, CancellationToken cancellation)
     {
         var explanation = await ExplainAsync(copy.Index, copy.Shard, copy.Primary, cancellation);
         var canAllocate = $"{explanation["can_allocate"]}";
         var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
 
-        // The same_shard decider is sorted last. It rejects every node that already has a copy, so it rarely shows the real cause.
-        var refusals = from node in nodes
-                       from decider in node["deciders"] as JsonArray ?? []
-                       where canAllocate == "no" && $"{decider["decision"]}" == "NO"
-                       orderby $"{decider["decider"]}" == "same_shard"
-                       select decider["explanation"];
-        var reason = refusals.FirstOrDefault() ?? explanation["allocate_explanation"] ?? "it is being assigned";
-        var firstLine = $"{reason}".Split('\n')[0];
+        // The node that comes closest to taking the copy shows the cause.
+        var closest = nodes.Select(RefusalsOf).Where(refusals => refusals is not []).MinBy(refusals => refusals.Max(Rank));
+        var reasons = canAllocate == "no" && closest is not null
+            ? closest.OrderByDescending(Rank).Select(refusal => refusal["explanation"])
+            : [explanation["allocate_explanation"] ?? "it is being assigned"];
+        var why = string.Join("; ", reasons.Select(reason => $"{reason}".Split('\n')[0]));
 
         var inTier = nodes.Where(node => !Refuses(node, "data_tier")).ToList();
         return new(
             IsLost: canAllocate == "no_valid_shard_copy",
-            firstLine,
+            why,
             IsGivenUp: nodes.Any(node => Refuses(node, "max_retry")),
             MostCopies: inTier.Count > 0 && inTier.TrueForAll(node => Refuses(node, "same_shard")) ? inTier.Count : null);
 
-        static bool Refuses(JsonNode? node, string decider) =>
-            (node?["deciders"] as JsonArray ?? []).Any(each => $"{each?["decider"]}" == decider && $"{each?["decision"]}" == "NO");
+        static int Rank(JsonNode refusal) => Array.IndexOf(UsualDeciders, $"{refusal["decider"]}");
+
+        static bool Refuses(JsonNode? node, string decider) => RefusalsOf(node).Exists(each => $"{each["decider"]}" == decider);
+
+        static List<JsonNode> RefusalsOf(JsonNode? node) =>
+            [.. (node?["deciders"] as JsonArray ?? []).OfType<JsonNode>().Where(each => $"{each["decision"]}" == "NO")];
+    }
+
+    /// <returns>The names of the nodes that would take the shard's unassigned replica if fewer recoveries were running.</returns>
+    internal async Task<string[]> ThrottledOnAsync(string index, int shard, CancellationToken cancellation)
+    {
+        var explanation = await ExplainAsync(index, shard, primary: false, cancellation);
+        if ($"{explanation["current_state"]}" != "unassigned") return [];
+
+        var nodes = explanation["node_allocation_decisions"] as JsonArray ?? [];
+        return [.. nodes.Where(node => $"{node!["node_decision"]}" == "throttled").Select(node => $"{node!["node_name"]}")];
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class ElasticsearchClient
         + ",snapshots.stats.incremental,snapshots.stats.processed,snapshots.shards_stats.done";
 
     private const string RecoveriesPath =
-        "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes,bytes_recovered,translog_ops_recovered";
+        "/_cat/recovery?format=json&active_only=true&bytes=b&h=index,shard,bytes,bytes_recovered,translog_ops_recovered,target_node";
 
     /// <returns>Number of snapshots being taken now.</returns>
     public async Task<int> SnapshotsUnderWayAsync(CancellationToken cancellation) => (await RunningSnapshotsAsync(cancellation)).Count;

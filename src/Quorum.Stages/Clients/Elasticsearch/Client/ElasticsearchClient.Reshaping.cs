@@ -1,5 +1,7 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Clients.Elasticsearch;
+using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Elasticsearch;
 
@@ -24,31 +26,15 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>
-    /// Changes the list of nodes that are excluded from shard allocation. If the list exists as a transient setting, that setting is
-    /// updated, because it takes precedence. Otherwise the persistent setting is updated.
+    /// Changes the list of nodes that are excluded from shard allocation, and keeps the other exclusions in effect. If the list exists as a
+    /// transient setting, that setting is updated, because it takes precedence. Otherwise the persistent setting is updated.
     /// </summary>
-    public async Task ChangeExcludedNamesAsync(
-        Func<string[], IEnumerable<string>> change, CancellationToken cancellation)
-    {
-        var settings = await SettingsAsync(cancellation);
-        var before = NamesIn(settings.Given(ExcludedNames));
-        var after = change(before).ToList();
-        if (after.SequenceEqual(before)) return;
+    public Task ChangeExcludedNamesAsync(Func<string[], IEnumerable<string>> change, CancellationToken cancellation) =>
+        WriteExclusionsAsync(exclusions => exclusions.WritesFor([.. change(exclusions.Names)]), cancellation);
 
-        var kind = settings.Transient.ContainsKey(ExcludedNames) ? "transient" : "persistent";
-        var value = new JsonObject { [ExcludedNames] = after.Count == 0 ? null : string.Join(',', after) };
-        await ChangeAsync(HttpMethod.Put, "/_cluster/settings", new JsonObject { [kind] = value }, cancellation);
-    }
-
-    /// <summary>
-    /// Returns the node names that the masters' <c>elasticsearch.yml</c> excludes from allocation, even if a cluster setting overrides that
-    /// list.
-    /// </summary>
-    internal async Task<string[]> ConfiguredExcludedNamesAsync(CancellationToken cancellation)
-    {
-        var masters = (await NodesAsync(cancellation)).Where(node => node.Roles.Contains("master"));
-        return [.. masters.SelectMany(node => NamesIn(node.Settings.GetValueOrDefault(ExcludedNames))).Distinct()];
-    }
+    /// <summary>Puts all exclusions into effect again after a request that may have changed only some of them.</summary>
+    internal Task ReapplyExclusionsAsync(CancellationToken cancellation) =>
+        WriteExclusionsAsync(exclusions => exclusions.WritesFor(exclusions.Names, isForced: true), cancellation);
 
     public Task ExcludeFromVotingAsync(IEnumerable<string> names, CancellationToken cancellation)
     {
@@ -92,8 +78,27 @@ public sealed partial class ElasticsearchClient
         return string.Join("; ", reasons.DefaultIfEmpty(wire.MoveExplanation ?? "Elasticsearch gives no reason"));
     }
 
-    private static string[] NamesIn(string? list) =>
-        list?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+    private async Task WriteExclusionsAsync(Func<Exclusions, List<Dictionary<string, string?>>> writesOf, CancellationToken cancellation)
+    {
+        var nodes = await NodesAsync(cancellation);
+        var stored = await ExplicitSettingsAsync(cancellation);
+        var settings = new ClusterSettings(In("persistent"), In("transient"), In("defaults")).On(nodes, name: null);
+        foreach (var write in writesOf(settings.Exclusions))
+        {
+            var body = new JsonObject();
+            foreach (var (name, text) in write)
+            {
+                var place = settings.Transient.ContainsKey(name) ? "transient" : "persistent";
+                var isList = stored[place]?[name] is JsonArray && text is not null;
+                body[place] ??= new JsonObject();
+                body[place]![name] = isList ? JsonSerializer.SerializeToNode(Exclusions.Items(text!)) : text;
+            }
+
+            await ChangeAsync(HttpMethod.Put, "/_cluster/settings", body, cancellation);
+        }
+
+        Dictionary<string, string> In(string place) => Leaves(stored[place], "").ToDictionary();
+    }
 
     private sealed record WireSize(string Index, int Shard, long? Store = null);
 

@@ -1,0 +1,47 @@
+namespace Quorum.Models.Elasticsearch;
+
+/// <summary>
+/// The cluster-wide allocation filters that one node obeys. When a filter changes, Elasticsearch rebuilds all filters of its kind from the
+/// changed settings only (elasticsearch#55815). The unchanged ones are still reported, but have no effect.
+/// </summary>
+public sealed class AppliedFilters
+{
+    private const string Prefix = "cluster.routing.allocation.";
+
+    private readonly Dictionary<string, string> _configured;
+    private Dictionary<string, string> _known;
+    private IReadOnlyDictionary<string, string>? _given;
+    private NodeFilters _filters;
+
+    internal AppliedFilters(IEnumerable<KeyValuePair<string, string>> nodeSettings)
+    {
+        InEffect = _known = _configured = Among(nodeSettings);
+        _filters = new(Prefix, InEffect);
+    }
+
+    public IReadOnlyDictionary<string, string> InEffect { get; private set; }
+
+    internal static Dictionary<string, string> Among(IEnumerable<KeyValuePair<string, string>> settings) =>
+        settings.Where(setting => KindOf(setting.Key) is "require" or "include" or "exclude").ToDictionary();
+
+    /// <param name="given">The filters in the cluster state.</param>
+    internal NodeFilters Apply(IReadOnlyDictionary<string, string> given)
+    {
+        if (ReferenceEquals(given, _given)) return _filters;
+
+        var now = given.UnionBy(_configured, setting => setting.Key).ToDictionary();
+        var edited = now.Keys.Union(_known.Keys).Where(name => now.GetValueOrDefault(name) != _known.GetValueOrDefault(name));
+        var rebuiltKinds = edited.Select(KindOf).ToHashSet();
+        var kept = InEffect.Where(setting => !rebuiltKinds.Contains(KindOf(setting.Key)));
+        var changed = now.Where(setting => !Items(setting.Value).SequenceEqual(Items(_known.GetValueOrDefault(setting.Key, ""))));
+
+        InEffect = kept.Concat(changed).ToDictionary();
+        (_given, _known) = (given, now);
+        return _filters = new(Prefix, InEffect);
+    }
+
+    private static string? KindOf(string name) =>
+        name.StartsWith(Prefix, StringComparison.Ordinal) ? name[Prefix.Length..].Split('.')[0] : null;
+
+    private static string[] Items(string list) => list.Split(',', StringSplitOptions.TrimEntries);
+}

@@ -1,0 +1,123 @@
+using Quorum.Foundation;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>Computes the writes that change <c>exclude._name</c> and keep the cluster's other exclusions in effect.</summary>
+/// <remarks>
+/// Elasticsearch rebuilds its exclusions from the settings that a request has changed, and drops the rest (elasticsearch#55815). So each
+/// write must change every exclusion. During a drain each one gets a stamp, which is a pattern that matches no node, and the last write
+/// removes the stamps. A stamp has a hash of all exclusions, and so also reveals that somebody else has changed one.
+/// </remarks>
+/// <param name="given">The exclusions in the cluster settings, by their full names.</param>
+/// <param name="configured">The exclusions in <c>elasticsearch.yml</c>. They are copied to the cluster settings during a drain.</param>
+internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IReadOnlyDictionary<string, string> configured)
+{
+    public const string Prefix = "cluster.routing.allocation.exclude.", OfNames = Prefix + "_name";
+
+    /// <summary>The filters for IP addresses accept other text only if it has a wildcard.</summary>
+    private const string StampStart = "*.by-quorum-";
+
+    /// <summary>The node names in the cluster setting.</summary>
+    public string[] Names => Items(WithoutStamp(given.GetValueOrDefault(OfNames, "")));
+
+    /// <summary>True if an exclusion may have been switched off during a drain, or if stamps remain after one.</summary>
+    public bool NeedRepair => WritesFor(Names).Count > 0;
+
+    public static bool Includes(string setting) => setting.StartsWith(Prefix, StringComparison.Ordinal);
+
+    public static string[] Items(string list) => list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    public static string WithoutStamp(string list) => string.Join(',', list.Split(',').Where(item => !IsStamp(item)));
+
+    /// <param name="isForced">Whether to put all exclusions into effect again even if the names stay the same.</param>
+    /// <returns>The settings of each request, in order. A null value resets a setting.</returns>
+    public List<Dictionary<string, string?>> WritesFor(IReadOnlyList<string> names, bool isForced = false)
+    {
+        var wanted = Wanted(names);
+        var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => Stamped(wanted, variant));
+
+        var isAlone = configured.Count == 0 && wanted.All(each => each.Setting == OfNames);
+        if (Marks.Ours(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
+
+        var plain = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
+        if (IsStored(plain) && (isAlone || !isForced)) return [];
+
+        return ChangesAll(plain) ? [plain] : [stamped.First(ChangesAll), plain];
+    }
+
+    private List<Exclusion> Wanted(IReadOnlyList<string> names)
+    {
+        var others =
+            from setting in given.Keys.Union(configured.Keys).Except([OfNames]).Order(StringComparer.Ordinal)
+            select new Exclusion(setting, TextOf(setting), IsCopy(setting));
+        return [WantedNames(names), .. others];
+    }
+
+    /// <summary>Adds and removes names without touching the spaces and the order of the rest.</summary>
+    private Exclusion WantedNames(IReadOnlyList<string> names)
+    {
+        var text = TextOf(OfNames);
+        var removed = Names.Except(names).ToList();
+        var kept = (text?.Split(',') ?? []).Where(item => !removed.Contains(item.Trim()));
+        List<string> items = [.. kept, .. names.Except(Items(text ?? ""))];
+        if (items is []) return new(OfNames, configured.GetValueOrDefault(OfNames), IsCopy: true);
+
+        var edited = string.Join(',', items);
+        var addsOnlyOurs = !TheirItems(edited).Except(TheirItems(text ?? "")).Any();
+        return new(OfNames, edited, IsCopy(OfNames) && addsOnlyOurs);
+    }
+
+    private string? TextOf(string setting) => given.TryGetValue(setting, out var text) && !text.Split(',').All(IsStamp)
+        ? WithoutStamp(text)
+        : configured.GetValueOrDefault(setting);
+
+    /// <summary>Returns true if the team's part of an exclusion comes from <c>elasticsearch.yml</c>.</summary>
+    private bool IsCopy(string setting)
+    {
+        if (!given.TryGetValue(setting, out var text)) return configured.ContainsKey(setting);
+        if (Array.Find(Items(text), IsStamp) is { } stamp) return stamp.EndsWith(CopyMark(WithoutStamp(text)), StringComparison.Ordinal);
+
+        // Earlier releases copied the names without a stamp.
+        var ours = Marks.Ours(Items(text)).ToList();
+        return ours.Count > 0
+            && configured.TryGetValue(setting, out var inFile)
+            && TheirItems(text).SequenceEqual(Items(inFile).Except(ours));
+    }
+
+    private bool IsStored(Dictionary<string, string?> write) => write.All(each => given.GetValueOrDefault(each.Key) == each.Value);
+
+    /// <summary>Returns true if Elasticsearch would see a change in every exclusion that is not empty.</summary>
+    private bool ChangesAll(Dictionary<string, string?> write) => write.All(each =>
+    {
+        var inFile = configured.GetValueOrDefault(each.Key, "");
+        var after = Items(each.Value ?? inFile);
+        return after is [] || !after.SequenceEqual(Items(given.GetValueOrDefault(each.Key, inFile)));
+    });
+
+    /// <param name="variant">Makes a write differ from the previous one when the exclusions are the same.</param>
+    private static Dictionary<string, string?> Stamped(List<Exclusion> all, int variant)
+    {
+        var stamp = StampStart + ShortHash.Of(all.Select(each => $"{each.Setting}={each.Text}")) + variant;
+        return all.ToDictionary(each => each.Setting, WithStamp);
+
+        string? WithStamp(Exclusion each)
+        {
+            if (Items(each.Text ?? "") is []) return each.IsCopy ? null : each.Text;
+
+            // Elasticsearch allows a trailing comma in a list of addresses, but no empty item before the stamp.
+            var items = each.Text!.TrimEnd(',');
+            return $"{items},{stamp}{(each.IsCopy ? CopyMark(each.Text) : "")}{each.Text[items.Length..]}";
+        }
+    }
+
+    /// <summary>Has a hash of the copied items, because a copy that the team has edited must stay after the drain.</summary>
+    private static string CopyMark(string list) => $"-copy-{ShortHash.Of(TheirItems(list))}";
+
+    private static IEnumerable<string> TheirItems(string list) => Items(list).Except(Marks.Ours(Items(list)).SelectMany(Marks.Signed));
+
+    private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampStart, StringComparison.Ordinal);
+
+    /// <param name="Text">The value without a stamp, or null if there is none.</param>
+    /// <param name="IsCopy">Whether the cluster setting is reset when the drain ends.</param>
+    private sealed record Exclusion(string Setting, string? Text, bool IsCopy);
+}

@@ -1,0 +1,32 @@
+using Quorum.Elasticsearch;
+
+namespace Quorum.Tests.Clients.Elasticsearch;
+
+public sealed class ClusterSettingsTests
+{
+    private const string Low = DiskWatermark.LowSetting;
+
+    /// <param name="responding">The watermark of the node that reports the defaults.</param>
+    [Theory]
+    [InlineData(null, null, null, null, 0.95)]
+    [InlineData(null, null, null, "80%", 0.95)]
+    [InlineData(null, null, "85%", "85%", 0.85)]
+    [InlineData(null, null, "0.8d", null, 0.8)]
+    [InlineData(null, "1000 GB ", "80%", "80%", 0.75)]
+    [InlineData("0", "70%", "80%", "80%", 1)]
+    public void Watermark_InSeveralPlaces_IsTheMasters(
+        string? transient, string? persistent, string? master, string? responding, double share)
+    {
+        var defaults = new Dictionary<string, string> { [Low] = responding ?? "85%", [$"{Low}.max_headroom"] = "200GB" };
+        NodeInfo[] nodes = [Node("responding", responding), Node("master", master)];
+
+        var settings = new ClusterSettings(With(persistent), With(transient), defaults).On(nodes, "master");
+
+        Assert.Equal(share, DiskWatermark.Low(settings).ShareOn(new("large", 4000L << 30)), precision: 3);
+        Assert.NotEqual("80%", settings.Effective(Low));
+    }
+
+    private static NodeInfo Node(string name, string? watermark) => new() { Id = name, Name = name, Settings = With(watermark) };
+
+    private static Dictionary<string, string> With(string? watermark) => watermark is null ? [] : new() { [Low] = watermark };
+}
