@@ -1,4 +1,3 @@
-using System.IO.Enumeration;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -47,9 +46,24 @@ internal sealed class AllocationFilter
         return rules.Count == 0 ? null : new(rules);
     }
 
-    /// <summary>Matches as Elasticsearch does, whose only wildcard is the asterisk.</summary>
-    public static bool Matches(string pattern, string value) =>
-        FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\").Replace("?", @"\?"), value, ignoreCase: false);
+    /// <summary>Matches as Elasticsearch does, whose only wildcard is the asterisk. An empty value is a missing attribute.</summary>
+    public static bool Matches(string pattern, string value)
+    {
+        var parts = pattern.Split('*');
+        if (parts.Length == 1) return pattern == value;
+        if (value.Length == 0 || !value.StartsWith(parts[0], StringComparison.Ordinal)) return false;
+
+        var rest = value.AsSpan(parts[0].Length);
+        foreach (var part in parts[1..^1])
+        {
+            var start = rest.IndexOf(part, StringComparison.Ordinal);
+            if (start < 0) return false;
+
+            rest = rest[(start + part.Length)..];
+        }
+
+        return rest.EndsWith(parts[^1], StringComparison.Ordinal);
+    }
 
     public bool Admits(NodeView node) => Admits(attribute => ValueOf(node, attribute));
 

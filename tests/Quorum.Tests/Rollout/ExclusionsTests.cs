@@ -1,3 +1,4 @@
+using Quorum.Rollout.Observing;
 using Quorum.Rollout.Reshaping;
 
 namespace Quorum.Tests.Rollout;
@@ -8,6 +9,16 @@ public sealed class ExclusionsTests
     private Dictionary<string, string> _given = [], _configured = [];
 
     private Exclusions Now => new(_given, _configured);
+
+    [Theory]
+    [InlineData("es-a?", false)]
+    [InlineData("es-a", false)]
+    [InlineData("es-a*a1", false)]
+    [InlineData("*b*", false)]
+    [InlineData("e*-*1", true)]
+    [InlineData("*", true)]
+    public void Pattern_OfAFilter_HasOnlyTheAsteriskAsAWildcard(string pattern, bool matches) =>
+        Assert.Equal(matches, AllocationFilter.Matches(pattern, "es-a1"));
 
     [Theory]
     [InlineData("", "")]

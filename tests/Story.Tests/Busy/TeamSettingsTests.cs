@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
+using Quorum.LocalCloud.Containers;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;
 using Quorum.Stories.Real;
@@ -144,9 +145,8 @@ public sealed class TeamSettingsTests : LabScenario
         var bytes = (long)(total * share);
         if (lab.IsReal)
         {
-            // The lab refuses this fault if the volume is only a folder on this machine's disk.
-            await lab.StrikeAsync(Old, "fill");
-            ProcessRun.Must("truncate", ["-s", $"{bytes}", Path.Combine(lab.VolumeOf(Old), ".quorum-filler")]);
+            Assert.True(SlotVolume.IsMounted(lab.VolumeOf(Old)), "the volume is only a folder on this machine's disk");
+            ProcessRun.Must("fallocate", ["-l", $"{bytes}", Path.Combine(lab.VolumeOf(Old), ".quorum-filler")]);
         }
         else
         {

@@ -24,11 +24,14 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
     {
         await TeamSettingsTests.FillOldSlotAsync(lab);
         await lab.SendAsync("PUT", "/asked", """{"settings":{"routing.allocation.require._name":"es-a1"}}""");
+
+        // The master looks at the disks only every 30 seconds, and may have seen the volume half filled.
+        await PutAsync($"{Shares}=91.5%", resets: false);
         await lab.UntilAsync(() => ObjectsAsync("disk_threshold", TeamSettingsTests.Old));
 
         await CompareAsync(
             "disk_threshold", TeamSettingsTests.Old, IsFullAsync,
-            $"{Shares}=0.91", $"{Shares}=93.5%", $"{Shares}=9.4e-1", $"{Shares}=0.94d", $"{Shares}=70%;!{Low}=95%", $"{Low}=85%",
+            $"{Shares}=0.91", $"{Shares}=93.5%", $"{Shares}=9.4e-1", $"{Shares}=0.94d", $"{Shares}=95%;!{Low}=70%", $"{Low}=85%",
             $"{Sizes}=1T", $"{Sizes}=10 GB ", $"{Sizes}=10240m", $"{Low}.max_headroom=200GB", $"{Low}.max_headroom=1t", "enable=all");
         await CompareAsync(
             "enable", "es-b1", async () => (await ReadAsync()).Allocation != AllocationEnable.All,
@@ -49,6 +52,7 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
 
         await lab.StrikeAsync(TeamSettingsTests.Old, "free");
         await lab.UntilAsync(async () => !await ObjectsAsync("disk_threshold", TeamSettingsTests.Old));
+        await CompareThrottlingAsync();
         await lab.SendAsync("DELETE", "/asked");
         Assert.True(_differences is [], string.Join('\n', _differences));
         return new($"{_compared} spellings were read as the master applies them");
@@ -59,12 +63,28 @@ internal sealed class EffectiveSettingsEndToEnd(Lab lab)
     {
         foreach (var settings in cases)
         {
-            await PutAsync(settings, resets: false);
+            if (await Record.ExceptionAsync(() => PutAsync(settings, resets: false)) is { } refusal)
+            {
+                // The test goes on, so that it leaves a clean cluster for the next one.
+                _differences.Add($"{settings}: {refusal.Message}");
+                continue;
+            }
+
             var objects = await ObjectsAsync(decider, slot);
             if (objects != await expectsObjection()) _differences.Add($"{settings}: {decider} {(objects ? "objects" : "agrees")}");
             await PutAsync(settings, resets: true);
             _compared++;
         }
+    }
+
+    private async Task CompareThrottlingAsync()
+    {
+        await PutAsync($"{Both}=0", resets: false);
+        const string twoSlots = """{"routing.allocation.require._name":null,"routing.allocation.include._name":"es-a1,es-b1"}""";
+        await lab.SendAsync("PUT", "/asked/_settings", twoSlots);
+        var throttled = await (await lab.ClientAsync()).ThrottledOnAsync("asked", shard: 0, lab.Cancellation);
+        if (throttled is not ["es-b1"]) _differences.Add($"the replica is throttled on [{string.Join(", ", throttled)}]");
+        await PutAsync($"{Both}=0", resets: true);
     }
 
     private Task<string> PutAsync(string settings, bool resets)
