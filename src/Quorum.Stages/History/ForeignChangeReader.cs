@@ -76,6 +76,22 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         return change.Verb == Verb.Disable && declared.Any(definition => definition.Id == change.Id);
     });
 
+    /// <summary>Returns true if the checkout's commits have had every deployed value, as after a squash beside other changes.</summary>
+    public bool HasSeenAllDeployedValues()
+    {
+        return HasSeen(Deployed.Stack, then => then.Stack)
+            && HasSeen(Deployed.Nodes, then => then.Nodes)
+            && HasSeen(Deployed.Definitions, then => then.Definitions);
+
+        bool HasSeen(DeployedPart? part, Func<Configuration, Manifest> manifestOf)
+        {
+            if (GapTo(part?.Commit) is not { } gap) return true;
+
+            return record.History.ManifestOf(part) is { } deployed
+                && ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf)) is [];
+        }
+    }
+
     public void Dispose() => _past.Dispose();
 
     /// <summary>

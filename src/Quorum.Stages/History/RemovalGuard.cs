@@ -132,6 +132,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
         var commits = new[] { record.Nodes, record.Definitions, record.Stack }.Select(part => part?.Commit).OfType<DeployedCommit>();
         if (!commits.Any() || checkout.Head() is not { } head) return null;
 
+        using var reader = await ReaderAsync(cancellation);
         return commits.Distinct().Select(From).FirstOrDefault(words => words is not null);
 
         string? From(DeployedCommit deployed)
@@ -145,7 +146,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
 
             var isSquashed =
                 checkout.Changes(checkout.MergeBaseWith(deployed.Base)).Any(commit => checkout.FilesOf(commit) == deployed.Files);
-            return isSquashed && deployed.Base is not null
+            return deployed.Base is not null && (isSquashed || reader.HasSeenAllDeployedValues())
                 ? null
                 : $"from the deployed commit {deployed.Commit} to commit {own}, whose history does not include the deployed commit. "
                     + $"Changes that exist only in the deployed commit may be undone";

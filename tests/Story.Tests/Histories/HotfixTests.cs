@@ -113,6 +113,17 @@ public sealed class HotfixTests : LabScenario
         Assert.True((await Crew.InTheJobAsync("Deploy")).Succeeded);
     }
 
+    [Fact]
+    public async Task Squash_AfterAnotherChangeOnMain_IsNotSaidToGoBack()
+    {
+        await DeployAHotfixAsync(() => Crew.Retain(days: 365));
+        await Crew.PushAsync(() => Crew.AddUser("ada"));
+        Assert.Contains("goes back", (await Lab.MustAsync($"Deploy --dry-run --confirm {Lab.ClusterName}")).Output);
+        await Crew.PushAsync(() => Crew.Retain(days: 365));
+
+        Assert.DoesNotContain("goes back", (await Lab.MustAsync("Deploy --dry-run")).Output);
+    }
+
     private void LengthenTheQueue() => Lab.Configure($"{Queue}: 20000");
 
     private async Task DeployAHotfixAsync(Action fix)
