@@ -38,13 +38,32 @@ internal sealed class RollbackNotice(DeploymentRecord record)
     }
 
     /// <param name="verb">Either "did not" or "would not".</param>
-    public Remedy NotUndone(string verb) => record.OtherChangesSince(_change.Baseline) switch
+    public Remedy NotUndone(string verb) => RemainingChanges() switch
     {
         null => $"Rollback {verb} undo any change to the infrastructure, cluster/ or Kibana; to undo one, revert its commit and deploy",
         [] => Remedy.None,
         var changes => $"Rollback {verb} undo these changes, which stay in effect until you deploy their revert: "
             + Words.List(changes.Select(change => $"{change}"), ChangesNamed),
     };
+
+    /// <summary>The newest deployment's changes come first, and count even if they only restored earlier values.</summary>
+    private List<Difference>? RemainingChanges()
+    {
+        if (record.OtherChangesSince(_change.Baseline) is not { } sinceTheNodes) return null;
+
+        var later = record.History.Deployments.Where(entry => _change.Numbers.All(number => number < entry.Number));
+        var newest = later.Select(LastingChangesOf).LastOrDefault(changes => changes is not []) ?? [];
+        return [.. newest.UnionBy(sinceTheNodes, change => change.Item)];
+    }
+
+    private static List<Difference> LastingChangesOf(HistoryEntry entry) =>
+    [
+        .. from step in entry.Steps ?? []
+           where step.OutlastsARollback
+           from change in step.Changes ?? []
+           where !change.Item.IsDerived && !NodeItems.IsAppliedByTheNodes(change.Item)
+           select change,
+    ];
 
     private IEnumerable<HistoryEntry> EntriesOf(IReadOnlyList<int> numbers) =>
         record.History.Deployments.Where(entry => numbers.Contains(entry.Number));

@@ -53,6 +53,14 @@ public sealed class RollbackQuestionTests : IncidentScenario
         Assert.Equal("", await ActualAsync(Aspect.Recovery));
     }
 
+    [Fact]
+    public async Task DryRun_AfterALaterDeploymentHasRestoredAnOldValue_ListsThatChange()
+    {
+        await DeployAsync(() => Crew.Retain(days: 7));
+
+        Assert.Matches("would not undo.*policy shop", await OutputOfAsync("Rollback --dry-run"));
+    }
+
     private Task<LabRun> RunAsync(string command, string reply, bool isAtATerminal = true)
     {
         return Lab.RunAsync(PrintedAdvice.Words(command), new() { Keyboard = new(Reply, isAtATerminal) });
