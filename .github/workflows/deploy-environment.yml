@@ -92,10 +92,10 @@ on:
         value: ${{ jobs.deploy.outputs.revision }}
       go-on:
         description: true when the job made progress but ran out of time, so another run can resume the deployment
-        value: ${{ jobs.deploy.outputs.go-on }}
+        value: ${{ jobs.deploy.outputs.go-on == 'true' && 'true' || '' }} # a caller's condition would take the text 'false' for true
       held-back:
         description: true when the commit was refused because it would undo a hotfix or a rollback, or its checkout is incomplete
-        value: ${{ jobs.deploy.outputs.held-back }}
+        value: ${{ jobs.deploy.outputs.held-back == 'true' && 'true' || '' }}
 
 permissions: {}
 
