@@ -3,12 +3,10 @@ using Amazon.ECS.Model;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Aws;
 using Quorum.Clients.Aws;
-using Quorum.Clients.Changes;
 using Quorum.Cluster.Deployments;
 using Quorum.Foundation;
 using Quorum.Registry;
 using Quorum.Rollout;
-using Quorum.Running;
 using Quorum.Settings;
 
 namespace Quorum.Roll;
