@@ -10,7 +10,7 @@ source "$(dirname "$0")/refuse.sh"
 readonly example=123456789012 # the example account in the guide
 problems=()
 wrong() { # variable, what is wrong with it, value to set
-  problems+=("The variable $1 of the environment '$ENVIRONMENT' $2. Set it: \`gh variable set $1 --env $ENVIRONMENT --body $3\`")
+  problems+=("The variable $1 of the environment '$ENVIRONMENT' $2. Set it: $(pasteable gh variable set "$1" --env "$ENVIRONMENT" --body "$3")")
 }
 
 if [ -z "${REGION:-}" ]; then
@@ -28,7 +28,7 @@ elif [ "$account" != ACCOUNT ] && [ "$ACCOUNT" != "$account" ]; then
   if [ "$ACCOUNT" = "$example" ]; then
     wrong AWS_ACCOUNT_ID "is $example, the guide's example" "$account"
   else
-    problems+=("In the environment '$ENVIRONMENT', AWS_ACCOUNT_ID is not $account, the account of $VARIABLE. Correct the role, or set the account: \`gh variable set AWS_ACCOUNT_ID --env $ENVIRONMENT --body $account\`")
+    problems+=("In the environment '$ENVIRONMENT', AWS_ACCOUNT_ID is not $account, the account of $VARIABLE. Correct the role, or set the account: $(pasteable gh variable set AWS_ACCOUNT_ID --env "$ENVIRONMENT" --body "$account")")
   fi
 fi
 

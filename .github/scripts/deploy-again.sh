@@ -37,16 +37,18 @@ if [ "${GITHUB_RUN_ATTEMPT:-1}" = 1 ]; then
   done
 fi
 
+resume=$(pasteable gh "${start[@]}")
+
 # This token can start a workflow only by workflow_dispatch, which would bypass the PRODUCTION_BY_HAND gate.
-[ "${by_hand,,}" != true ] || refuse "$title" "PRODUCTION_BY_HAND is set, so a person must resume the deployment: gh ${start[*]}"
+[ "${by_hand,,}" != true ] || refuse "$title" "PRODUCTION_BY_HAND is set, so a person must resume the deployment: $resume"
 
 # A new run would replace a newer run that is queued, or deploy this commit over a newer commit.
 runs=$(gh run list --workflow "$workflow" --branch "$GITHUB_REF_NAME" --limit 1 --json databaseId) ||
-  refuse "$title" "The runs of $workflow could not be read. To resume the deployment: gh ${start[*]}"
+  refuse "$title" "The runs of $workflow could not be read. To resume the deployment: $resume"
 newest=$(jq '.[0].databaseId // 0' <<<"${runs:-[]}")
 if [ "${newest:-0}" -gt "$GITHUB_RUN_ID" ]; then
-  refuse "$title" "The newer run $newest will finish the deployment if that run reaches $ENVIRONMENT. Otherwise, run: gh ${start[*]}"
+  refuse "$title" "The newer run $newest will finish the deployment if that run reaches $ENVIRONMENT. Otherwise, run: $resume"
 fi
 
-gh "${start[@]}" || refuse "$title" "$workflow could not be started. To resume the deployment: gh ${start[*]}"
+gh "${start[@]}" || refuse "$title" "$workflow could not be started. To resume the deployment: $resume"
 echo "::notice title=$title::The job ran out of time and stopped with every node up. A new run of $workflow resumes the deployment, after the usual approvals."

@@ -22,7 +22,7 @@ what="The deployment renews certificates or keys that expire soon; see the summa
 
 # This token can start a workflow only by workflow_dispatch, which would bypass the PRODUCTION_BY_HAND gate.
 if [ "${PRODUCTION_BY_HAND,,}" = true ]; then
-  refuse "$title" "$what PRODUCTION_BY_HAND is set, so a person must start the deployment: gh workflow run $workflow"
+  refuse "$title" "$what PRODUCTION_BY_HAND is set, so a person must start the deployment: $(pasteable gh workflow run "$workflow" --ref "$BRANCH")"
 fi
 
 gh workflow run "$workflow" --ref "$BRANCH" ||

@@ -38,6 +38,26 @@ public sealed class DeployAgainTests
     public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrFailsWithTheCommand(
         string environment, string inputs, string variable, bool starts, string command)
     {
+        var (run, started) = await RunAsync(environment, inputs, variable);
+
+        Assert.Equal(starts ? 0 : 1, run.ExitCode);
+        Assert.Equal(starts ? $"{Start} {command}" : "", started);
+        if (!starts) Assert.Contains($": `{Start} {command}`\n", run.Output);
+    }
+
+    [Theory]
+    [InlineData("ann's-$HOME", @": `gh workflow run ops-deploy.yml --ref 'ann'\''s-$HOME' -f")]
+    [InlineData("a`b%0A", ": ``gh workflow run ops-deploy.yml --ref 'a`b%250A' -f")]
+    public async Task Branch_WithSpecialCharacters_IsQuotedInThePrintedCommand(string branch, string printed)
+    {
+        var (run, _) = await RunAsync("staging", "null", "REFUSES=1", branch);
+
+        Assert.Contains(printed, run.Output);
+    }
+
+    private static async Task<(ProcessResult Run, string Started)> RunAsync(
+        string environment, string inputs, string variable, string branch = "main")
+    {
         Assert.SkipWhen(ProcessRun.OnPath("jq") is null, "jq is not on PATH.");
         using var folder = ScriptTests.Folder();
         await File.WriteAllTextAsync(folder.At("bin/gh"), FakeGh.ReplaceLineEndings("\n"));
@@ -48,7 +68,7 @@ public sealed class DeployAgainTests
             ["INPUTS"] = inputs,
             ["CALLER"] = "octo/search/.github/workflows/ops-deploy.yml@refs/heads/main",
             ["GITHUB_SHA"] = Commit,
-            ["GITHUB_REF_NAME"] = "main",
+            ["GITHUB_REF_NAME"] = branch,
             ["GITHUB_EVENT_NAME"] = inputs == "null" ? "push" : "workflow_dispatch",
             ["GITHUB_RUN_ID"] = "7",
             ["GITHUB_RUN_ATTEMPT"] = "1",
@@ -56,9 +76,6 @@ public sealed class DeployAgainTests
         if (variable.Split('=') is [var name, var value]) variables[name] = value;
 
         var run = await ScriptTests.RunAsync(folder, "deploy-again.sh", folder.Path, variables);
-
-        Assert.Equal(starts ? 0 : 1, run.ExitCode);
-        Assert.Equal(starts ? $"{Start} {command}" : "", (await File.ReadAllTextAsync(calls)).Trim());
-        if (!starts) Assert.Contains($": {Start} {command}\n", run.Output);
+        return (run, (await File.ReadAllTextAsync(calls)).Trim());
     }
 }

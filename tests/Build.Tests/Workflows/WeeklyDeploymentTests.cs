@@ -10,7 +10,7 @@ public sealed class WeeklyDeploymentTests
     [InlineData("", "", "", 0, "", "")]
     [InlineData("true", "false", "", 0, "[ops-deploy.yml] [--ref] [main]", "A deployment is due in staging::")]
     [InlineData("", "true", "DEPLOY_WORKFLOW=ship.yml", 0, "[ship.yml] [--ref] [main]", "ship.yml was started")]
-    [InlineData("true", "true", "PRODUCTION_BY_HAND=True", 1, "", "a person must start the deployment: gh workflow run ops-deploy.yml")]
+    [InlineData("true", "true", "PRODUCTION_BY_HAND=True", 1, "", "a person must start the deployment: `gh workflow run ops-deploy.yml")]
     [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
     public async Task Script_AfterTheChecks_StartsOnlyWhatIsDueAndNeverBypassesAGate(
         string staging, string prod, string variable, int exit, string started, string said)
