@@ -371,22 +371,68 @@ function Set-OutputEncoding([Text.Encoding] $encoding) {
     try { if ($onWindows) { [Console]::OutputEncoding = $encoding } } catch { Write-Debug $_ }
 }
 
-function Invoke-Build {
+# ---- the arguments
+# Quotes an argument by the rules with which a Windows program splits its command line. .NET applies the same rules on other systems.
+function ConvertTo-Quoted([string] $argument) {
+    return '"' + ($argument -replace '(\\*)"', '$1$1\"' -replace '(\\+)\z', '$1$1') + '"'
+}
+
+function Get-CommandLine {
+    $line = ConvertTo-Quoted $program
+    $optionName = ''
+    foreach ($argument in @($buildArguments | ForEach-Object { $_ })) {
+        if ($null -eq $argument) { continue }
+        # PowerShell splits -name:value into two arguments, and marks the first.
+        if ("$argument".EndsWith(':') -and $argument.PSObject.Properties['<CommandParameterName>']) {
+            $optionName = $argument
+            continue
+        }
+        # Only PSObject remembers how a number was typed, such as the version 8.10.
+        $line += ' ' + (ConvertTo-Quoted ($optionName + $argument.PSObject.ToString()))
+        $optionName = ''
+    }
+    return $line + $env:QUORUM_CMD_ARGUMENTS
+}
+
+function Get-UserShell {
+    if (-not $env:QUORUM_CMD_ARGUMENTS) { return 'powershell' }
+    # Windows gives cmd this command line when another program, such as PowerShell, runs a batch file.
+    if ("$env:QUORUM_CMD_CALLER" -notmatch ' /c ""[^"]*build\.cmd"(.*)"$') { return 'cmd' }
+
+    $unquoted = $Matches[1] -replace '"[^"]*"', 'x'
+    if ($unquoted -match '[^\s&>^]&[^\s&]') {
+        Fail $misused @('Nothing was run, because build.cmd lost all arguments after the "&", and could address the wrong cluster.',
+            'In PowerShell, run .\build.ps1 with the same arguments.')
+    }
+    return 'powershell'
+}
+
+function Invoke-Build([string] $commandLine) {
     # Otherwise, with 2>&1, Windows PowerShell would stop the build at its first line on stderr.
     $ErrorActionPreference = 'Continue'
     $before = [Console]::OutputEncoding
     Set-OutputEncoding (New-Object Text.UTF8Encoding $false)
-    try { & $script:dotnet $program @buildArguments } finally { Set-OutputEncoding $before }
+    # Before 7.3, PowerShell drops empty arguments and the quotes in an argument. After --%, it passes a command line on unchanged.
+    $PSNativeCommandArgumentPassing = 'Legacy'
+    $env:QUORUM_COMMAND_LINE = $commandLine
+    try {
+        & $script:dotnet --% %QUORUM_COMMAND_LINE%
+    }
+    finally { Set-OutputEncoding $before }
 }
 
 if (-not (Test-Writable $temp)) { Fail $unusable @("$temp cannot be written: make it writable, or run this as its owner.") }
 $session = [Environment]::GetEnvironmentVariables()
 try {
+    $env:QUORUM_SHELL = Get-UserShell
+    $commandLine = Get-CommandLine
+    # A build that this build starts must not get the same arguments.
+    $env:QUORUM_CMD_ARGUMENTS = $env:QUORUM_CMD_CALLER = $null
     Set-Environment
     if (-not (Test-Current)) { Update-Build }
     if ($script:dotnet -ne $onPath) { $env:PATH = [IO.Path]::GetDirectoryName($script:dotnet) + [IO.Path]::PathSeparator + $env:PATH }
-    if ($buildArguments -contains 'Rehearse') { $env:DOTNET_TC_CallCountingDelayMs = '0' }
-    Invoke-Build
+    if ($commandLine -match ' "?Rehearse\b') { $env:DOTNET_TC_CallCountingDelayMs = '0' }
+    Invoke-Build $commandLine
     exit $LASTEXITCODE
 }
 finally { Restore-Environment $session }

@@ -337,6 +337,8 @@ case $dotnet in
     export PATH="${dotnet%/*}:$PATH"
     ;;
 esac
+# The build writes the commands that it suggests for this shell.
+export QUORUM_SHELL=posix
 # A rehearsal only computes, so its hot code is optimised at once.
 [ "${1:-}" != Rehearse ] || export DOTNET_TC_CallCountingDelayMs=0
 exec "$dotnet" "$program" "$@"

@@ -75,11 +75,17 @@ internal sealed record Advice(string Target, string? Argument = null)
     public override string ToString()
     {
         if (Invocation.Current is { } run) return run.Write(this);
+        if (Target != Again.Target) return ToCommand(carried: []).ToString();
 
-        // Quote a JSON body, because a shell would split it into several words.
-        var options = Words().Select(word => word.StartsWith('{') ? $"'{word}'" : word);
-        string?[] words = [Invocation.Script, Target, Argument, .. options];
-        return string.Join(' ', words.OfType<string>());
+        // Without a run, there is nothing to repeat. The caller can replace this placeholder with NextCommand.For.
+        return string.Join(' ', [Invocation.Script, Target, .. Words().Select(ShellSyntax.Posix.Quote)]);
+    }
+
+    /// <param name="carried">The run's arguments that the command must repeat.</param>
+    public ShellCommand ToCommand(IEnumerable<string> carried)
+    {
+        string[] argument = string.IsNullOrEmpty(Argument) ? [] : [Argument];
+        return new([Invocation.Script, .. Target.Split(' '), .. argument, .. carried, .. Words()]);
     }
 
     /// <summary>Returns the options as the words of a command line.</summary>

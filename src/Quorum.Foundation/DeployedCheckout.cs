@@ -8,12 +8,6 @@ namespace Quorum.Foundation;
 /// <param name="Stack">The commit to run <c>ProvisionInfra</c> from, or null if it is unknown.</param>
 internal sealed record DeployedCheckout(string? Nodes, string? Stack)
 {
-    /// <summary>
-    /// The words that Quorum prints between two suggested commands: a dry run, and then the real deployment. Quorum suggests the dry run
-    /// when the deployment could make changes that the user does not expect.
-    /// </summary>
-    public const string DryRunFirst = "and if its plan is what you expect";
-
     private const int ShortId = 8;
 
     /// <summary>
@@ -35,18 +29,20 @@ internal sealed record DeployedCheckout(string? Nodes, string? Stack)
     /// Rewrites a suggested deployment command so that it does not deploy unrelated changes by accident. For example, it prepends <c>git
     /// switch</c> to the deployed commit.
     /// </summary>
-    public string Write(Advice advice, string command)
+    public string Write(Advice advice, ShellCommand command)
     {
         if (KeepsTheStack && advice.NeedsTheStack) return AfterADryRun(command);
 
         var isOfTheStack = advice.Target == Advice.ProvisionInfra.Target;
         var commit = isOfTheStack ? Stack : Nodes;
         var skipsTheStack = KeepsTheStack && !isOfTheStack && (commit is not null || !HasTheStackHere);
-        if (skipsTheStack) command += $" --skip {Advice.ProvisionInfra.Target}";
+        if (skipsTheStack) command = command.With("--skip", Advice.ProvisionInfra.Target);
         if (commit is null) return AfterADryRun(command);
 
-        return commit == Here ? command : $"git switch --detach {commit[..ShortId]} && {command}";
+        if (commit != Here) command = ShellCommand.Of($"git switch --detach {commit[..ShortId]}").Then(command);
+        return command.ToString();
     }
 
-    private static string AfterADryRun(string command) => $"{command} --dry-run, {DryRunFirst}, {command}";
+    private static string AfterADryRun(ShellCommand command) =>
+        $"{command.With("--dry-run")}, and if its plan is what you expect, {command}";
 }

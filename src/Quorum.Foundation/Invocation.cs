@@ -45,18 +45,21 @@ internal sealed class Invocation(
     /// <summary>Whether the run is a step of a GitHub job, where nobody can log in or type.</summary>
     public bool IsJob => Variable("GITHUB_ACTIONS") == "true";
 
+    /// <summary>The shell in which the user will paste suggested commands.</summary>
+    public ShellSyntax Shell { get; set; } = ShellSyntax.Posix;
+
+    public SuggestedCommands SuggestedCommands { get; } = new();
+
     public string Write(Advice advice)
     {
-        if (advice.Target == Advice.Again.Target) return CommandLine(Repeated(advice).Select(Quoted));
+        if (advice.Target == Advice.Again.Target) return Repeating(advice).ToString();
 
-        var target = $"{advice.Target} {advice.Argument}".TrimEnd();
-        var command = CommandLine([target, .. Carried(advice), .. advice.Words().Select(Quoted)]);
-
+        var command = advice.ToCommand(Carried(advice));
         var repairs = advice is { Deploys: true, OfThisCheckout: false } && !IsOfAnotherCluster(advice);
-        return repairs && Deployed is not null ? Deployed.Write(advice, command) : command;
+        return repairs && Deployed is not null ? Deployed.Write(advice, command) : command.ToString();
     }
 
-    /// <summary>Returns the arguments of this run that must be added to the suggested command, quoted for a shell.</summary>
+    /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
     public IEnumerable<string> Carried(Advice advice)
     {
         if (!advice.Needs(Carry.Address) || IsOfAnotherCluster(advice)) return [];
@@ -67,7 +70,7 @@ internal sealed class Invocation(
             .SelectMany(option => AsTyped(option.Name));
         if (profile != DefaultProfile && !own.Contains(Profile)) words = [Profile, profile, .. words];
 
-        return words.Select(Quoted);
+        return words;
     }
 
     /// <summary>
@@ -94,8 +97,6 @@ internal sealed class Invocation(
     private bool IsOfAnotherCluster(Advice advice) =>
         advice.Options.Any(option => option.Name == Profile && option.Value != profile);
 
-    private static string CommandLine(IEnumerable<string> words) => string.Join(' ', words.Prepend(Script));
-
     /// <summary>Returns the option with its value, or nothing when it was not typed.</summary>
     private string[] AsTyped(string option)
     {
@@ -112,7 +113,7 @@ internal sealed class Invocation(
         return [option, line[at], .. restOfValue];
     }
 
-    private List<string> Repeated(Advice advice)
+    private ShellCommand Repeating(Advice advice)
     {
         var line = typed.ToList();
         foreach (var (name, value) in advice.Options)
@@ -123,7 +124,7 @@ internal sealed class Invocation(
             else line[at] = value;
         }
 
-        return line;
+        return new([Script, .. line]);
     }
 
     /// <returns>The index of the option's value, or 0 when the option is not there or has no value.</returns>
@@ -145,14 +146,5 @@ internal sealed class Invocation(
     {
         var end = word.IndexOfAny(['=', '/']);
         return end > 0 && word[..end].All(char.IsAsciiLetterOrDigit);
-    }
-
-    internal static string Quoted(string word)
-    {
-        var isSafe = word.Length > 0 && word.All(each => char.IsLetterOrDigit(each) || "_./:=+,@%-".Contains(each));
-        if (isSafe) return word;
-
-        var escaped = word.Replace("'", @"'\''", StringComparison.Ordinal);
-        return $"'{escaped}'";
     }
 }

@@ -13,7 +13,7 @@ public static class HaltReason
     internal static readonly string[] OfAMachine = ["slot-not-up", "instance-lost", "instance-late", "capacity", "stop-stuck"];
 
     // No revision brings an AMI back: the launch template does.
-    private static readonly string FormerAmi =
+    private static string FormerAmi =>
         $"If the new AMI, instance type or user data is the cause, set its previous value in the profile "
         + $"(for an AMI, set \"amiId\" in InfraOptions), run {Advice.ProvisionInfra}, then run {Advice.RefreshInstances}";
 
@@ -59,7 +59,7 @@ public static class HaltReason
         "wrong-digest",
         $"{view.NameOf(slot)} runs image {view.Ecs.Slots[slot].Task?.Digest}, "
             + $"but its task definition specifies {view.Goal.Slots[slot].Digest}",
-        "find out where the instance got its image: compare ECR's DescribeImages with docker images on the instance, then run again");
+        "find out where the instance got its image: compare ECR's DescribeImages with `docker images` on the instance, then run again");
 
     // ---- slots that do not come back ----------------------------------------------------------------------------------------------------
 

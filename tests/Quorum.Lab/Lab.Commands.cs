@@ -135,6 +135,7 @@ internal sealed partial class Lab
 
         Invocation.Current = Setting.Run(Profile, words);
         Invocation.Current.Variable = name => watch?.Variables.GetValueOrDefault(name);
+        Invocation.Current.Shell = ShellSyntax.Named(Invocation.Current.Variable(ShellSyntax.Variable) ?? "posix");
         using var screen = new Screen(watch?.Printed);
         var succeeded = await RunAsync(Read(words, watch?.Variables), screen, watch ?? new());
         var run = new LabRun(string.Join(' ', words), succeeded, screen.ToString().Replace("\r\n", "\n"));

@@ -45,7 +45,7 @@ public interface IPack : IStage
             var outcome = Made(nameof(New), summary, version);
             return workflows.Warnings.Aggregate(outcome, (all, warning) => all.With(StageOutcome.Warning, warning)) with
             {
-                Next = [$"cd '{NewFolder!.Replace("'", @"'\''", StringComparison.Ordinal)}' && ./build.sh Deploy"],
+                Next = [ShellCommand.Of($"cd {NewFolder}").Then(Advice.Deploy.ToCommand(carried: [])).ToString()],
             };
         }));
 

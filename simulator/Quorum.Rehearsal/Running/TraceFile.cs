@@ -25,7 +25,7 @@ public static class TraceFile
         var content = new Content(Format, result.Failure, result.Problem, result.Violations, scenario, result.Timeline);
         File.WriteAllText(path, JsonSerializer.Serialize(content, Json));
         var why = result.Violations.IsEmpty ? result.Problem : result.Violations[0].Text;
-        var replay = $"./build.sh Rehearse --replay {Invocation.Quoted(path)}";
+        var replay = ShellCommand.Of($"{Invocation.Script} Rehearse --replay {path}");
         return $"FAILED seed {scenario.Seed}: {result.Failure}: {why}\n"
             + $"  Reduced to {scenario.Slots.Length} slots and {scenario.Faults.Length} faults: {replay}";
     }
@@ -41,7 +41,7 @@ public static class TraceFile
             if (content is { Format: Format, Scenario: { } scenario }) return scenario;
             throw new StageException(
                 $"{path} is not a trace of this version (format {content?.Format}, expected {Format})",
-                "run the trace's seed again: ./build.sh Rehearse --seed N");
+                $"run the trace's seed again: {Advice.To("Rehearse").With("--seed", "N")}");
         }
         catch (Exception unreadable) when (unreadable is IOException or JsonException or UnauthorizedAccessException)
         {

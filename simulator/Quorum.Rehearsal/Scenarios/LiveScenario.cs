@@ -31,7 +31,7 @@ public static class LiveScenario
         if (problems.Count > 0)
             throw new StageException(
                 $"this cluster cannot be rehearsed as it is: {string.Join("; ", problems)}",
-                "fix the listed problems, or rehearse on generated clusters: ./build.sh Rehearse");
+                $"fix the listed problems, or rehearse on generated clusters: {Advice.To("Rehearse")}");
         var indices = observation.Cluster.Shards.GroupBy(shard => shard.Index).Select(shards => new IndexPlan(
             shards.Key,
             shards.Count(),

@@ -101,6 +101,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
         var profiles = input.Items(BuildShape.Profile);
         var profile = profiles.Count > 1 ? string.Join('+', profiles) : input.Profile;
         Invocation.Current = Setting.Run(profile, Environment.GetCommandLineArgs()[1..]);
+        Invocation.Current.Shell = ShellSyntax.Named(Environment.GetEnvironmentVariable(ShellSyntax.Variable));
 
         DataOutput.ReserveFor(input);
         HandOverOrExit(input);
@@ -114,6 +115,9 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
     {
         // build.sh also disables Nuke's telemetry, but an IDE and dotnet run do not use build.sh.
         Environment.SetEnvironmentVariable("NUKE_TELEMETRY_OPTOUT", "1");
+
+        // build.ps1 passes the arguments through this variable. They can hold a document, which other programs must not inherit.
+        Environment.SetEnvironmentVariable("QUORUM_COMMAND_LINE", null);
 
         // Enable BinaryFormatter, which .NET disables by default. Nuke 8 needs it to copy the settings of tools such as DotNetBuild.
         if (typeof(NukeBuild).Assembly.GetName().Version is { Major: 8 })

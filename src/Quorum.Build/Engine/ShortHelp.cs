@@ -3,7 +3,6 @@ using Quorum.Build.Targets;
 using Quorum.Foundation;
 using Quorum.Running.Display;
 using Quorum.Settings;
-using Spectre.Console;
 
 namespace Quorum.Build.Engine;
 
@@ -12,7 +11,7 @@ namespace Quorum.Build.Engine;
 /// </summary>
 internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitialized
 {
-    private const int NameWidth = 16;
+    private const int NameWidth = 14;
 
     private static readonly (string Name, string Text)[] Daily =
     [
@@ -53,7 +52,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         var defaultNames = executableTargets.Where(target => target.IsDefault).Select(target => target.Name);
         var defaults = string.Join(' ', defaultNames);
         var defaultNote = defaults.Length > 0 ? $"    The default target is {defaults}." : "";
-        Console.WriteLine($"Usage: ./build.sh [target] [options]{defaultNote}");
+        Console.WriteLine($"Usage: {ShellSyntax.OfThisRun.Script} [target] [options]{defaultNote}");
 
         if (input.Targets.Count > 0)
         {
@@ -62,7 +61,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
 
             var commands = new TargetCommands(input).Of(input.Targets.Except(own.Targets));
             foreach (var command in commands.Where(command => command.Example.Length > 0))
-                Console.WriteLine($"\nExample: ./build.sh {command.Name} {command.Example}");
+                Console.WriteLine($"\nExample: {ShellSyntax.OfThisRun.Script} {command.Name} {command.Example}");
         }
         else
         {
@@ -108,10 +107,15 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
 
     private static void Section(string title, IEnumerable<(string Name, string Text)> rows)
     {
-        var grid = new Grid().AddColumn(new GridColumn().NoWrap()).AddColumn();
-        foreach (var (name, text) in rows) grid.AddRow(new Text($"  {name}".PadRight(NameWidth)), new Text(text));
-        if (grid.Rows.Count == 0) return;
+        var all = rows.ToList();
+        if (all is []) return;
+
         Console.WriteLine($"\n{title}:");
-        DataOutput.Screen.Write(grid);
+        var nameWidth = Math.Max(NameWidth, all.Max(row => row.Name.Length));
+        foreach (var (name, text) in all)
+        {
+            var column = $"  {name.PadRight(nameWidth)}  ";
+            DataOutput.Screen.Print(WordWrap.Apply(column + text, DataOutput.Screen.Profile.Width, indent: column.Length));
+        }
     }
 }

@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Destroying;
 
 /// <summary>A resource of the cluster that remains after Destroy.</summary>
@@ -11,5 +13,5 @@ internal sealed record Remnant(string What, string Price)
     /// <summary>
     /// The AWS CLI commands that delete the resource, without <c>--region</c>. Empty if the resource may belong to someone else.
     /// </summary>
-    public IReadOnlyList<string> Deletions { get; init; } = [];
+    public IReadOnlyList<ShellCommand> Deletions { get; init; } = [];
 }

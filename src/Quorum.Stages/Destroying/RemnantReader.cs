@@ -79,7 +79,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
             return new($"the volume {id}, {volume.Size} GiB, which is not in the stack", price) { KeepsData = isOfASlot };
 
         var what = $"the replaced volume {id} of {slot}, {volume.Size} GiB";
-        return new(what, price) { Deletions = [$"aws ec2 delete-volume --volume-id {id}"] };
+        return new(what, price) { Deletions = [ShellCommand.Of($"aws ec2 delete-volume --volume-id {id}")] };
     }
 
     private async Task<Remnant[]> ParametersAsync()
@@ -90,7 +90,7 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
         if (names is []) return [];
 
         var what = $"{Words.Count(names.Length, "parameter")} under {paths.Path} and {paths.CaPath}";
-        var deletions = names.Chunk(ParametersPerCall).Select(some => $"aws ssm delete-parameters --names {string.Join(' ', some)}");
+        var deletions = names.Chunk(ParametersPerCall).Select(some => ShellCommand.Of("aws ssm delete-parameters --names").With(some));
         return [new(what, "free, or 0.05 USD a month for each parameter over 4 KB") { Deletions = [.. deletions] }];
     }
 
@@ -103,11 +103,11 @@ internal sealed class RemnantReader(StageContext context, CancellationToken canc
         var (own, isShared) = ImageRetention.ShareOf(Settings.ClusterName, [.. images.SelectMany(image => image.ImageTags ?? [])]);
         var size = Words.Size(images.Sum(image => image.ImageSizeInBytes ?? 0));
         var what = $"up to {size} of images in the repository {repository}";
-        var place = $"--registry-id {Settings.AccountId} --repository-name {repository}";
-        if (!isShared) return [new(what, PriceOfEcr) { Deletions = [$"aws ecr delete-repository --force {place}"] }];
+        string[] place = ["--registry-id", Settings.AccountId, "--repository-name", repository];
+        if (!isShared) return [new(what, PriceOfEcr) { Deletions = [ShellCommand.Of("aws ecr delete-repository --force").With(place)] }];
 
         var deletions = own.Select(tag => $"imageTag={tag}").Chunk(TagsPerCall)
-            .Select(tags => $"aws ecr batch-delete-image --image-ids {string.Join(' ', tags)} {place}");
+            .Select(tags => ShellCommand.Of("aws ecr batch-delete-image --image-ids").With(tags).With(place));
         return [new($"{what} (keep the repository itself, because others may use it)", PriceOfEcr) { Deletions = [.. deletions] }];
     }
 

@@ -43,7 +43,9 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
         // Print no AWS CLI commands for the embedded AWS: they would run against a real account, which may have a cluster of this name.
         if (IsLocal) return [$"{kept}. To delete the embedded AWS and everything in it:", $"  {Advice.Forget}"];
 
-        var commands = remnants.SelectMany(remnant => remnant.Deletions).Select(command => $"  {command} --region {settings.Region}");
+        var commands = remnants
+            .SelectMany(remnant => remnant.Deletions)
+            .Select(command => $"  {command.With("--region", settings.Region)}");
         return [$"{kept}. The commands directly below delete the leftover resources. Run them in the account {settings.AccountId} now, "
             + $"before another cluster starts to use those resources:", .. commands];
     }
@@ -52,13 +54,24 @@ internal sealed class RemnantReport(QuorumSettings settings, List<Remnant> remna
     {
         if (Bucket is not { } bucket) return [];
 
-        var localBucket = Path.GetRelativePath(settings.Root, Path.Combine(settings.LocalBackupFolder, bucket.Name));
-        var filter = $"--exclude '*' --include '{Path.GetFileName(BackupPattern)}'";
-        var command = IsLocal
-            ? $"rm -r {localBucket}/{BackupPattern}"
-            : $"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive {filter} --region {bucket.Region}";
+        var command = IsLocal ? DeletionOnDisk(bucket) : DeletionInS3(bucket);
         const string warning = "The snapshots in the backup bucket are the last copy of the data. "
             + "If you are sure that nobody will ever need them, run this command as the bucket's owner to delete them:";
         return ["", warning, $"  {command}"];
+    }
+
+    private ShellCommand DeletionInS3(BackupBucket bucket) =>
+        ShellCommand.Of($"aws s3 rm s3://{bucket.Name}/{settings.ClusterName}/ --recursive")
+            .With("--exclude", "*", "--include", Path.GetFileName(BackupPattern))
+            .With("--region", bucket.Region);
+
+    private ShellCommand DeletionOnDisk(BackupBucket bucket)
+    {
+        var localBucket = Path.GetRelativePath(settings.Root, Path.Combine(settings.LocalBackupFolder, bucket.Name));
+        var folders = $"{localBucket.Replace('\\', '/')}/{BackupPattern}";
+        return ShellCommand.ForEachShell(
+            posix: $"rm -r {folders}",
+            powerShell: $"Remove-Item -Recurse {folders}",
+            cmd: $"for /d %f in ({folders.Replace('/', '\\')}) do rmdir /s /q \"%f\"");
     }
 }

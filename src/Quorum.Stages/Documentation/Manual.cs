@@ -97,8 +97,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         if (found is not null) return found;
         if (PreviousNames.TryGetValue(name, out var present)) return Find(present);
 
-        var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Command} {similar}\n"));
-        throw new StageException($"There is no page named '{typed}'.", $"{suggestions}all pages: {Command}");
+        var suggestions = string.Concat(SimilarNames(name).Select(similar => $"{Advice.Docs(similar)}\n"));
+        throw new StageException($"There is no page named '{typed}'.", $"{suggestions}all pages: {Advice.Docs()}");
     }
 
     private IEnumerable<string> SimilarNames(string name)
@@ -119,8 +119,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
             .OrderBy(folder => folder.Key, StringComparer.Ordinal)
             .Select(folder => string.Concat(folder.Select(Line)));
 
-        return $"Read a page with: {Command} NAME\n"
-            + $"New here? Start with: {Command} {FirstPage}\n\n"
+        return $"Read a page with: {CommandFor("NAME")}\n"
+            + $"New here? Start with: {CommandFor(FirstPage)}\n\n"
             + string.Join('\n', folders);
 
         string Line(ManualPage page) => $"  {page.Name.PadRight(column)}  {page.Title}\n";
@@ -138,6 +138,8 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         if (file == from.File) return null;
 
         var to = Pages.FirstOrDefault(page => page.File == file || page.File == $"{file}/README.md");
-        return to is null ? $"{file} in Quorum's source" : $"{Command} {to.Name}";
+        return to is null ? $"{file} in Quorum's source" : CommandFor(to.Name);
     }
+
+    private static string CommandFor(string page) => ShellSyntax.OfThisRun.Write(Advice.Docs(page).ToCommand(carried: []));
 }

@@ -8,6 +8,8 @@ namespace Quorum.History;
 /// <param name="What">The reason, as a clause that can follow the word "because".</param>
 internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
 {
+    private static readonly ShellCommand GitPull = ShellCommand.Of("git pull");
+
     /// <summary>
     /// The checkout's commits from its merge base with the deployed commit onward. They show which removals are intended. For example, if
     /// one of them declares a user that the checkout no longer has, Deploy disables that user without asking for confirmation.
@@ -72,7 +74,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         var fork = checkout.MergeBaseWith(newest.Id) ?? (deployed.WentBackFrom is null ? checkout.MergeBaseWith(deployed.Base) : null);
         if (fork is null && checkout.IsShallow())
         {
-            var unshallow = $"get the history (git fetch --unshallow; in a workflow, fetch-depth: 0), then {then}";
+            var unshallow = $"get the history ({ShellCommand.Of("git fetch --unshallow")}; in a workflow, fetch-depth: 0), then {then}";
             return new($"this clone is shallow and lacks {named}", unshallow) { WasAskedBefore = !isMainsWorkflow, MayBeOlder = true };
         }
 
@@ -97,9 +99,9 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         {
             (true, _, _) => $"to keep the deployed changes, merge {newest} into this branch "
                 + $"(Quorum also recognises the changes after a squash merge)",
-            (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits (git pull), then {then}",
-            (_, _, true) => $"get the newer commits (git pull), then {then}",
-            _ => $"get the newer commits (switch to your branch, and git pull), then {then}",
+            (_, false, _) => $"have commit {newest} merged into the main branch, get the newer commits ({GitPull}), then {then}",
+            (_, _, true) => $"get the newer commits ({GitPull}), then {then}",
+            _ => $"get the newer commits (switch to your branch, and {GitPull}), then {then}",
         };
     }
 
@@ -110,7 +112,7 @@ internal sealed record Gap(string What, Remedy Remedy) : Problem(What, Remedy)
         areOwn &= !isMainsWorkflow;
         var fix = isMainsWorkflow
             ? "to keep the deployed changes, ask whoever deployed them to commit and push them (options go in the profile)"
-            : $"have the deployed changes committed and pushed (options go in the profile), get them (git pull), then {then}";
+            : $"have the deployed changes committed and pushed (options go in the profile), get them ({GitPull}), then {then}";
         var whose = areOwn ? "this checkout" : "another checkout";
         var why = $"it could undo changes that are deployed but not in git. "
             + $"The last deployment ran from {whose} at commit {deployed.Commit}, with uncommitted edits or command-line options "

@@ -57,7 +57,8 @@ public sealed record BuildContext(
     public static BuildContext Read(string folder)
     {
         var dockerfile = Path.Combine(folder, DockerfileName);
-        if (!File.Exists(dockerfile)) throw new StageException($"There is no {dockerfile}.", "Restore it: git checkout -- images");
+        if (!File.Exists(dockerfile))
+            throw new StageException($"There is no {dockerfile}.", $"Restore it: {ShellCommand.Of("git checkout -- images")}");
         return ReadWhatIsThere(folder);
     }
 

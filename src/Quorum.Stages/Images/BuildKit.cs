@@ -75,7 +75,7 @@ internal sealed class BuildKit(string dockerCommand)
         throw new StageException(
             $"This Docker engine uses the containerd image store, so it can build {platform} only with docker buildx, "
                 + "which is not installed.",
-            $"Install Docker's buildx plugin (check with: docker buildx version), or build on a {platform} machine.");
+            $"Install Docker's buildx plugin (check with: {ShellCommand.Of("docker buildx version")}), or build on a {platform} machine.");
     }
 
     // Check the platform of a single-platform base image here. BuildKit would accept the wrong platform and mislabel the result.

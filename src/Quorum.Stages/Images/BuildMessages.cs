@@ -10,18 +10,20 @@ public sealed partial class BuildMessages(IProgress<StageProgress> progress) : E
     /// <summary>Lines of the failing step that an error shows.</summary>
     private const int ShownLines = 20;
 
-    private static readonly (string, string)[] Known =
+    private static (string, string)[] Known =>
     [
         ("no space left on device",
-            "The Docker engine's disk is full: check its usage with docker system df, then free space. "
-                + "If you use docker system prune, it also deletes every stopped container on the machine."),
+            $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
+                + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine."),
         (
             "exec format error",
-            "This machine cannot run the image's platform: install emulation (docker run --privileged --rm tonistiigi/binfmt --install "
-                + "arm64) or build on a machine with that platform."),
+            "This machine cannot run the image's platform: install emulation "
+                + $"({ShellCommand.Of("docker run --privileged --rm tonistiigi/binfmt --install arm64")}) "
+                + "or build on a machine with that platform."),
         (
             "toomanyrequests|rate limit",
-            "The base image's registry limits pulls: log in to it (docker login), or use a copy in your own registry as BaseImage."),
+            $"The base image's registry limits pulls: log in to it ({ShellCommand.Of("docker login")}), "
+                + "or use a copy in your own registry as BaseImage."),
         (
             "no such host|i/o timeout|connection refused",
             "The Docker engine cannot reach the base image's registry: check the engine's network and proxy."),

@@ -29,7 +29,7 @@ internal sealed class DockerLogins(Func<string, string?> variable)
     public string ConfigurationFile => Path.Combine(DockerEndpoint.ConfigurationFolder(variable), "config.json");
 
     public static string HowToLogIn(string host) =>
-        $"log in with docker login {host}, or, for CI workflows, store the login in the secret {Variable}";
+        $"log in with {ShellCommand.Of($"docker login {host}")}, or, for CI workflows, store the login in the secret {Variable}";
 
     /// <returns>Null when there is no login for this registry.</returns>
     /// <exception cref="StageException">DOCKER_AUTH_CONFIG is malformed.</exception>

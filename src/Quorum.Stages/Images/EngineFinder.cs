@@ -67,7 +67,7 @@ public sealed class EngineFinder(string? host = null)
         {
             throw new StageException(
                 $"Docker's current context cannot be used: {error.Message}",
-                $"Choose another context with docker context use, or set {HostVariable} (ssh:// is not supported).",
+                $"Choose another context with {ShellCommand.Of("docker context use")}, or set {HostVariable} (ssh:// is not supported).",
                 error);
         }
         catch (Exception error)
@@ -95,7 +95,8 @@ public sealed class EngineFinder(string? host = null)
             var failure = Explain($"{endpoint}", error);
             var isDown = error.GetBaseException() is SocketException { SocketErrorCode: not SocketError.AccessDenied };
             if (endpoint.Context is null || !isDown) throw failure;
-            throw new StageException(failure.Message, "Start that engine, or choose another with docker context use.", error);
+            throw new StageException(
+                failure.Message, $"Start that engine, or choose another with {ShellCommand.Of("docker context use")}.", error);
         }
     }
 
@@ -107,7 +108,8 @@ public sealed class EngineFinder(string? host = null)
                 $"This user has no permission to use the Docker engine at {address}.",
                 "Add the user to the group docker, or set DOCKER_HOST to an engine of your own."),
             (SocketException { SocketErrorCode: SocketError.ConnectionRefused }, _) => (
-                $"The Docker engine at {address} is not running.", "Start it (systemctl start docker), or set DOCKER_HOST."),
+                $"The Docker engine at {address} is not running.",
+                $"Start it ({ShellCommand.Of("systemctl start docker")}), or set DOCKER_HOST."),
             (_, OperationCanceledException) => (
                 $"The Docker engine at {address} did not respond within {DockerEndpoint.ResponseLimit.TotalSeconds:0} s.",
                 "Check DOCKER_HOST and the engine's load."),

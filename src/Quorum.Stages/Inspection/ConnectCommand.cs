@@ -55,7 +55,7 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         var route = cluster.ThroughSsm ? "through the bastion" : "directly";
         var user = login?.User ?? "an anonymous user (the cluster has no security)";
         run.Output.Say($"Connected {route} as {user}. In another terminal:");
-        run.Output.Say($"  curl -K {proxy.OptionsFile} '{proxy.Address}{FirstRequest}'");
+        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {proxy.Address}{FirstRequest}")}");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await proxy.RunAsync(run.Cancellation);
 
@@ -67,11 +67,6 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         CommandRun run, ProvisionedCluster cluster, IReadOnlyList<Uri> nodes, ClusterLogin? login, int port)
     {
         var node = nodes[0];
-        var url = new Uri(node, FirstRequest);
-        var curl = login is null
-            ? $"curl --noproxy '*' --connect-to {node.Authority}:127.0.0.1:{port} '{url}'"
-            : login.Curl(url, WriteCa(run, login), run.Settings.Region, port, run.Settings.AwsCli);
-
         var tunnels = run.Context.Tunnels;
         using var forwarded = new ForwardedPort(
             port, cancelled => tunnels.ConnectAsync(node.Host, cancelled), run.Output.Say);
@@ -82,13 +77,30 @@ internal sealed record ConnectCommand(string? ConnectPort, string? ConnectAs) : 
         using var proxy = await CurlProxy.StartAsync(run, reach, nodes, LocalProxy.FreePort(port));
 
         run.Output.Say($"Connected to {node.Host} by Session Manager. In another terminal:");
-        run.Output.Say($"  {curl}");
-        run.Output.Say("or use Quorum's local proxy, which adds any credentials for you:");
-        run.Output.Say($"  curl -K {proxy.OptionsFile} '{CurlProxy.UsualAddress}/{FirstRequest}'");
+        if (CurlThroughTunnel(run, node, login, port) is { } curl)
+        {
+            run.Output.Say($"  {curl}");
+            run.Output.Say("or use Quorum's local proxy, which adds any credentials for you:");
+        }
+
+        run.Output.Say($"  {ShellCommand.Of($"curl -K {proxy.OptionsFile} {CurlProxy.UsualAddress}/{FirstRequest}")}");
         run.Output.Say("Press Ctrl+C to disconnect.");
         await Task.WhenAll(forwarded.RunAsync(run.Cancellation), proxy.RunAsync(run.Cancellation));
 
         return StageOutcome.Unchanged(Name, "the session is closed", ("Port", $"{port}"), ("By", SessionPlugin.Name));
+    }
+
+    /// <returns>Null if the user's shell cannot pass the password to curl without storing or showing it.</returns>
+    private ShellCommand? CurlThroughTunnel(CommandRun run, Uri node, ClusterLogin? login, int port)
+    {
+        var url = new Uri(node, FirstRequest);
+        if (login is null) return ShellCommand.Of($"curl --noproxy * --connect-to {node.Authority}:127.0.0.1:{port} {url}");
+
+        var caFile = WriteCa(run, login);
+        if (ShellSyntax.OfThisRun != ShellSyntax.Posix) return null;
+
+        var aws = ShellSyntax.Posix.Write(run.Settings.AwsCli);
+        return ShellCommand.ForBashOnly(login.Curl(url, caFile, run.Settings.Region, port, aws));
     }
 
     /// <returns>The file's path from the repository's root.</returns>

@@ -67,7 +67,8 @@ internal sealed class KibanaKeystore
         throw new StageException(
             string.Join('\n', problems),
             $"if you still need the value, first copy it to a parameter with a valid name; "
-                + $"delete each parameter listed above in the cluster's region with aws ssm delete-parameter --name NAME, "
+                + $"delete each parameter listed above in the cluster's region "
+                + $"with {ShellCommand.Of("aws ssm delete-parameter --name NAME")}, "
                 + $"then run {Advice.Again}");
     }
 }

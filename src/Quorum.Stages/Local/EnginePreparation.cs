@@ -71,7 +71,7 @@ internal sealed class EnginePreparation(
     {
         var byHand = settings.BaseImage.StartsWith(BaseImageSupply.TestRegistry, StringComparison.Ordinal)
             ? "build the test image on this machine, or unset BaseImage to use Elastic's image"
-            : $"get the image: docker pull {settings.BaseImage}";
+            : $"get the image: {ShellCommand.Of($"docker pull {settings.BaseImage}")}";
         if (runtime == "auto")
         {
             Remedy remedy = $"{byHand}";
@@ -97,7 +97,7 @@ internal sealed class EnginePreparation(
         if (pull.Succeeded) return prepared with { KibanaImage = image, Pulls = [.. prepared.Pulls, pull.Words] };
 
         var warning = $"Kibana is simulated, because {pull.Words}. "
-            + $"To get a real Kibana in the next run, pull its image: docker pull {image}";
+            + $"To get a real Kibana in the next run, pull its image: {ShellCommand.Of($"docker pull {image}")}";
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 

@@ -111,7 +111,7 @@ internal sealed record LocalUpCommand : Command
         {
             throw new StageException(
                 $"The Docker engine has no Elasticsearch image for this cluster. It needs {given.BaseImage}.",
-                $"docker pull {given.BaseImage}\n"
+                $"{ShellCommand.Of($"docker pull {given.BaseImage}")}\n"
                     + $"or delete this cluster with all its data ({Advice.Forget}) "
                     + $"and run with --local-runtime simulated");
         }

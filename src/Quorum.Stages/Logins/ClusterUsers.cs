@@ -136,11 +136,12 @@ public sealed class ClusterUsers(SecretStore store, SecretNames names, LoginRead
         }
         catch (ElasticsearchException e) when (e.Status == HttpStatusCode.Unauthorized)
         {
+            var store = ShellCommand.Of(
+                $"aws ssm put-parameter --type SecureString --overwrite --name {login.PasswordParameter} --value file://FILE");
             throw new StageException(
                 $"The cluster refuses the password of {login.User} in {login.PasswordParameter}: {e.Reason}",
                 $"if the stored password is wrong, delete that SSM parameter, then let Quorum reset it: {Advice.ProvisionInfra}\n"
-                    + $"or store the correct password, if you know it: aws ssm put-parameter --type SecureString --overwrite "
-                    + $"--name {login.PasswordParameter} --value file://FILE\n"
+                    + $"or store the correct password, if you know it: {store}\n"
                     + $"or run elasticsearch-reset-password on a node, and store the new password in the same way");
         }
     }

@@ -39,9 +39,9 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
     private IEnumerable<(string Name, string Arn)> Secrets =>
         Parameters().Select(each => (each.Name, infra.ParameterArn(each.Parameter)));
 
-    public static string CommandToRead(QuorumSettings settings, InfraOutputs infra, string parameter) =>
-        $"{settings.AwsCli} --region {infra.Region} ssm get-parameter --with-decryption "
-        + $"--name {parameter} --query Parameter.Value --output text";
+    public static ShellCommand CommandToRead(QuorumSettings settings, InfraOutputs infra, string parameter) => settings.AwsCli
+        .With("--region", infra.Region, "ssm", "get-parameter", "--with-decryption")
+        .With("--name", parameter, "--query", "Parameter.Value", "--output", "text");
 
     public void Write()
     {
@@ -56,8 +56,13 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
 
         var policy = caPem is null ? "" : ", and policy.json for the task's execution role";
         yield return $"{"For ECS",-16}{_folder}/container.json{policy}";
-        yield return $"{"For bash",-16}source {_folder}/env.sh";
-        foreach (var (file, _, program) in Samples) yield return $"{"A sample",-16}{program} {_folder}/{file}";
+        yield return $"{"For bash",-16}{ShellCommand.Of($"source {_folder}/env.sh")}";
+        foreach (var (file, _, program) in Samples)
+        {
+            var sample = new ShellCommand([.. program.Split(' '), $"{_folder}/{file}"]);
+            yield return $"{"A sample",-16}{sample}";
+        }
+
         yield return "";
     }
 
@@ -118,7 +123,8 @@ internal sealed class Handout(QuorumSettings settings, InfraOutputs infra, strin
         var exports = Parameters().Select(each => Export(Variable(each.Name), each.Parameter));
         return url + noKey + string.Concat(exports);
 
-        string Export(string variable, string parameter) => $"export {variable}=\"$({CommandToRead(settings, infra, parameter)})\"\n";
+        string Export(string variable, string parameter) =>
+            $"export {variable}=\"$({ShellSyntax.Posix.Write(CommandToRead(settings, infra, parameter))})\"\n";
     }
 
     private string Sample(string resource)

@@ -2,6 +2,7 @@ using System.Globalization;
 using Quorum.Foundation;
 using Quorum.Reports;
 using Quorum.Rollout;
+using Quorum.Running.Display;
 using Quorum.Smoke;
 using static Quorum.Reports.HtmlPage;
 
@@ -83,15 +84,13 @@ public static class HtmlReport
     }
 
     /// <summary>Only what can be copied into a terminal is set like a command.</summary>
-    private static HtmlPage WithCommands(string text) => WithCommands(NextCommand.Parts(text));
-
-    private static HtmlPage WithCommands(IEnumerable<(bool IsCommand, string Text)> parts)
+    private static HtmlPage WithCommands(string text)
     {
         var words = new HtmlPage();
-        foreach (var (isCommand, part) in parts)
+        foreach (var part in MessageParts.Of(text))
         {
-            if (isCommand) words.Add($"<code>{part}</code>");
-            else words.Add($"{part}");
+            if (part.IsCommand) words.Add($"<code>{part.Printed}</code>");
+            else words.Add($"{part.Text}");
         }
         return words;
     }
@@ -106,7 +105,7 @@ public static class HtmlReport
             What(stage, report.IsTold(stage.Summary)))));
         if (!report.NextSteps.Any()) return;
         page.Add($"<h3>Next</h3><div class=\"box\">");
-        foreach (var next in report.NextSteps) page.Add($"<p>{WithCommands(NextCommand.Parts(next))}</p>");
+        foreach (var next in report.NextSteps) page.Add($"<p>{WithCommands(next.Text)}</p>");
         page.Add($"</div>");
     }
 
@@ -116,7 +115,7 @@ public static class HtmlReport
         var summary = isTold ? Of($"see above") : Lines(stage.Summary, "div");
         if (stage.Facts.Count == 0) return summary;
         var facts = new HtmlPage();
-        foreach (var fact in stage.Facts) facts.Add($"<div><dt>{fact.Key}</dt><dd>{fact.Value}</dd></div>");
+        foreach (var fact in stage.Facts) facts.Add($"<div><dt>{fact.Key}</dt><dd>{WithCommands(fact.Value)}</dd></div>");
         return stage.Result == StageResult.Failed
             ? summary.Add($"<dl>{facts}</dl>")
             : summary.Add($"<details><summary>{Words.Count(stage.Facts.Count, "fact")}</summary><dl>{facts}</dl></details>");

@@ -1,6 +1,7 @@
 using System.Text;
 using Quorum.Foundation;
 using Quorum.Rollout;
+using Quorum.Running.Display;
 using Quorum.Smoke;
 
 namespace Quorum.Reporting;
@@ -42,7 +43,7 @@ public static class StepSummary
         }
         if (report.Smoke is { } smoke) Smoke(text, smoke);
         if (report.NextSteps.Any()) text.Append("\n### Next\n\n");
-        foreach (var step in report.NextSteps) text.Append($"- {WithCommands(NextCommand.Parts(step))}\n");
+        foreach (var step in report.NextSteps) text.Append($"- {WithCommands(step.Text)}\n");
         return text.ToString();
     }
 
@@ -117,12 +118,10 @@ public static class StepSummary
     }));
 
     // Commands are formatted as code, so that they can be copied unescaped.
-    private static string WithCommands(string text) => WithCommands(NextCommand.Parts(text));
-
-    private static string WithCommands(IEnumerable<(bool IsCommand, string Text)> parts) => string.Concat(parts.Select(part =>
-        part.IsCommand && !part.Text.Contains('`', StringComparison.Ordinal)
-            ? $"`{part.Text.ReplaceLineEndings(" ")}`"
-            : Markdown.Inline(part.Text)));
+    private static string WithCommands(string text) => string.Concat(MessageParts.Of(text).Select(part =>
+        part.IsCommand && !part.Printed.Contains('`', StringComparison.Ordinal)
+            ? $"`{part.Printed.ReplaceLineEndings(" ")}`"
+            : Markdown.Inline(part.Printed)));
 
     // The table is below the complete error message.
     private static string What(StageOutcome stage) =>
@@ -145,6 +144,7 @@ public static class StepSummary
     private static void Table(StringBuilder text, string[] head, IEnumerable<string[]> rows)
     {
         text.Append($"| {string.Join(" | ", head)} |\n|{string.Concat(head.Select(_ => " --- |"))}\n");
-        foreach (var row in rows) text.Append($"| {string.Join(" | ", row.Select(Markdown.Inline))} |\n");
+        foreach (var row in rows)
+            text.Append($"| {string.Join(" | ", row.Select(MessageParts.Printed).Select(Markdown.Inline))} |\n");
     }
 }

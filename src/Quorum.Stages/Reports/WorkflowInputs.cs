@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Running.Display;
 
 namespace Quorum.Reports;
 
@@ -22,8 +23,6 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
     /// </summary>
     public const string OnlyVariable = "QUORUM_WORKFLOW_ONLY";
 
-    private const string Refresh = $"{Invocation.Script} RefreshInstances", Deploy = $"{Invocation.Script} Deploy";
-
     /// <summary>The file name of the running workflow, which GitHub reports as <c>owner/name/.github/workflows/file@ref</c>.</summary>
     private string WorkflowFile =>
         variable("GITHUB_WORKFLOW_REF") is { Length: > 0 } named ? Path.GetFileName(named.Split('@')[0]) : "deploy.yml";
@@ -37,47 +36,51 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
 
         var starts = report.Stages
             .SelectMany(stage => stage.Remedy.Steps)
-            .SelectMany(NextCommand.Parts)
-            .Where(part => part.IsCommand ? IsOfTheWorkflow(part.Text) : Option.IsMatch(part.Text))
-            .Select(part => Start(part.Text, environment, report.Succeeded))
-            .Distinct()
+            .SelectMany(step => MessageParts.Of(step.Text))
+            .Where(IsOfTheWorkflow)
+            .Select(part => Start(part, environment, report.Succeeded))
             .ToList();
-        if (report.Subject.Stop == RunStop.OutOfTime) starts = [Start("", environment, hasSucceeded: false) + OnlyUnfinished(environment)];
+        if (report.Subject.Stop == RunStop.OutOfTime)
+            starts = [Start(new(""), environment, hasSucceeded: false).With(OnlyUnfinished(environment))];
 
         if (starts is []) return "";
 
-        var lines = string.Concat(starts.Select(start => $"- `{start}`\n"));
+        var lines = string.Concat(starts.Select(start => $"- `{start}`\n").Distinct());
         return $"\n### How to follow this advice with this workflow\n\n{lines}";
     }
 
     /// <summary>
-    /// Returns the <c>gh workflow run</c> argument that reruns only this job's environment, such as <c>-f only=staging</c>. Returns an
-    /// empty string if production was to follow this staging job, because the rerun must then deploy both.
+    /// Returns the <c>gh workflow run</c> arguments that rerun only this job's environment, such as <c>-f only=staging</c>. Returns
+    /// nothing if production was to follow this staging job, because the rerun must then deploy both.
     /// </summary>
-    private string OnlyUnfinished(string environment) => variable(OnlyVariable) switch
+    private string[] OnlyUnfinished(string environment) => variable(OnlyVariable) switch
     {
-        null or "" => "",
-        "both" when environment == "staging" => "",
-        _ => $" -f only={environment}",
+        null or "" => [],
+        "both" when environment == "staging" => [],
+        _ => ["-f", $"only={environment}"],
     };
 
-    private static bool IsOfTheWorkflow(string command) =>
-        IsRefresh(command) || (command.StartsWith(Deploy, StringComparison.Ordinal) && Option.IsMatch(command));
+    private static bool IsOfTheWorkflow(MessagePart advice)
+    {
+        var isDeployOrProse = advice.Command is null or { Words: [Invocation.Script, nameof(Advice.Deploy), ..] };
+        return IsRefresh(advice) || (isDeployOrProse && Option.IsMatch(advice.Text));
+    }
 
-    private static bool IsRefresh(string command) => command.StartsWith(Refresh, StringComparison.Ordinal);
+    private static bool IsRefresh(MessagePart advice) =>
+        advice.Command is { Words: [Invocation.Script, nameof(Advice.RefreshInstances), ..] };
 
-    private string Start(string advice, string environment, bool hasSucceeded)
+    private ShellCommand Start(MessagePart advice, string environment, bool hasSucceeded)
     {
         // Copy the failed run's overrides, such as --allow, into the suggested "gh workflow run" command. The retry needs them too.
         var typed = hasSucceeded ? "" : $"{Advice.Again}";
-        var inputs = InputsIn($"{typed} {advice}");
+        var inputs = InputsIn($"{typed} {advice.Text}");
         if (inputs.Count > 0) inputs.Insert(0, $"options-for={environment}");
-        if (IsRefresh(advice) || IsRefresh(typed)) inputs.Add("refresh-instances=true");
+        if (IsRefresh(advice) || MessageParts.Of(typed).Any(IsRefresh)) inputs.Add("refresh-instances=true");
 
         // Make the suggested retry deploy the same commit as the failed run. By default, the workflow deploys the newest commit.
         if (!hasSucceeded && commit() is { } own) inputs.Add($"commit={own}");
 
-        return $"gh workflow run {WorkflowFile}{string.Concat(inputs.Select(input => $" -f {input}"))}";
+        return ShellCommand.Of($"gh workflow run {WorkflowFile}").With(inputs.SelectMany(input => new[] { "-f", input }));
     }
 
     private static List<string> InputsIn(string text)

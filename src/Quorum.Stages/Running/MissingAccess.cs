@@ -17,9 +17,10 @@ public static class MissingAccess
         var message = $"The user {Environment.UserName} has no permission to access a file, "
             + $"probably because another user has run the build here. {denied.Message}";
 
+        var takeOwnership = ShellCommand.ForBashOnly("sudo chown -R \"$(id -u)\" .");
         Remedy remedy = "run the build as that user, or in a clone of your own";
         if (!OperatingSystem.IsWindows())
-            remedy = remedy.Then("or, if the checkout is yours, run in its root: sudo chown -R \"$(id -u)\" .");
+            remedy = remedy.Then($"or, if the checkout is yours, run in its root: {takeOwnership}");
 
         return new(message, remedy, denied);
     }
@@ -69,7 +70,7 @@ public static class MissingAccess
     }
 
     private static Remedy LogIn() =>
-        $"log in with aws sso login, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
+        $"log in with {ShellCommand.Of("aws sso login")}, or set AWS_PROFILE or AWS_ACCESS_KEY_ID\n"
         + $"{NoCredentialsException.Export}\n"
         + $"then: {Advice.Again}";
 }

@@ -18,10 +18,10 @@ internal sealed record LostKey(string Parameter, string Allowed, string Cost)
     {
         var replace = Advice.ProvisionInfra.With("--allow", string.Join('+', keys.Select(key => key.Allowed)));
         var costs = string.Join(", and ", keys.Select(key => key.Cost));
-        var commands = keys.Select(
-            key => $"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}");
+        var commands = keys.Select(key =>
+            ShellCommand.Of($"aws ssm put-parameter --type SecureString --name {key.Parameter} --value file://FILE --region {region}"));
         return $"if you have a copy, store it again before a task restarts (add --key-id if the cluster has its own KMS key): "
-            + $"{string.Join(" && ", commands)}\n"
+            + $"{commands.Aggregate((first, second) => first.Then(second))}\n"
             + $"or generate a replacement for the lost value with {replace}; as a result, {costs}";
     }
 

@@ -17,8 +17,8 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
 {
     private const string Unread = "The slots' volumes could not be read", Permissions = "ec2:DescribeInstances, ec2:DescribeVolumes";
 
-    public static string Untag(string volumes, string? region) =>
-        $"aws ec2 delete-tags --tags Key={SlotTag} --resources {volumes} --region {region}";
+    public static ShellCommand Untag(IEnumerable<string> volumes, string? region) =>
+        ShellCommand.Of($"aws ec2 delete-tags --tags Key={SlotTag} --resources").With(volumes).With("--region", region ?? "REGION");
 
     /// <summary>
     /// Warns about each slot whose tags are on several volumes. The deployment continues even if the duplicate tags keep the slot from
@@ -82,11 +82,11 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
         { IsOnlyAnotherAttached: true } =>
             $"the stack's volume {conflict.Own.VolumeId} is detached, so check in EC2 which instance has {conflict.OtherIds}: "
             + $"if {conflict.Slot} runs on {conflict.OtherIds}, take an EBS snapshot of {conflict.Own.VolumeId} "
-            + $"and then delete that unused volume; otherwise untag the duplicate volume: {Untag(conflict.OtherIds, settings.Region)}",
+            + $"and then delete that unused volume; otherwise untag the duplicate volume: {Untag(conflict.Duplicates, settings.Region)}",
         { IsOwnUnknown: true } =>
             $"first check which volume has the slot's latest data, and untag all others. If that is {conflict.Own.VolumeId} (the oldest), "
-            + $"run {Untag(conflict.OtherIds, settings.Region)}",
-        _ => $"untag the duplicate volume: {Untag(conflict.OtherIds, settings.Region)}",
+            + $"run {Untag(conflict.Duplicates, settings.Region)}",
+        _ => $"untag the duplicate volume: {Untag(conflict.Duplicates, settings.Region)}",
     };
 
     private sealed record Conflict(string Slot, Volume Own, List<Volume> Others, string? ManagedId)
@@ -95,7 +95,9 @@ internal sealed class DuplicateVolumes(IAmazonEC2 ec2, QuorumSettings settings, 
 
         public bool IsOnlyAnotherAttached => !Own.IsAttached() && Others.Exists(other => other.IsAttached());
 
-        public string OtherIds => string.Join(' ', Others.Select(volume => volume.VolumeId));
+        public IEnumerable<string> Duplicates => Others.Select(volume => volume.VolumeId);
+
+        public string OtherIds => string.Join(' ', Duplicates);
 
         public string Problem =>
             $"the tags of slot {Slot} are on {OtherIds} as well as on {Own.VolumeId}, "

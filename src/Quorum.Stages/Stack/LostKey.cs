@@ -18,10 +18,10 @@ internal sealed class LostKey(ClusterStack stack, CancellationToken cancellation
     private const string Permission = "kms:DescribeKey";
 
     /// <summary>Returns the command that cancels a key's deletion and then enables the key. Cancelling alone leaves it disabled.</summary>
-    public static string CommandToKeep(string? keyId, string region)
+    public static ShellCommand CommandToKeep(string? keyId, string region)
     {
-        var options = $"--key-id {keyId} --region {region}";
-        return $"aws kms cancel-key-deletion {options} && aws kms enable-key {options}";
+        var cancelDeletion = ShellCommand.Of($"aws kms cancel-key-deletion --key-id {keyId} --region {region}");
+        return cancelDeletion.Then(ShellCommand.Of($"aws kms enable-key --key-id {keyId} --region {region}"));
     }
 
     /// <summary>

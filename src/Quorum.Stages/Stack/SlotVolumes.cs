@@ -19,8 +19,6 @@ internal delegate Task<bool> CompleteWithout(IReadOnlyCollection<string> slots, 
 /// </summary>
 internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings, CompleteWithout isCompleteWithout)
 {
-    private string Region => $"--region {settings.Region}";
-
     /// <returns>The existing volumes to adopt instead of creating new volumes, each with its id.</returns>
     /// <exception cref="StageException">Some volumes require a decision by the user. The message lists them all.</exception>
     public async Task<List<GraphResource>> SuccessorsAsync(StackPlan plan, CancellationToken cancellation)
@@ -58,7 +56,7 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         if (misfit.Volumes is not [var volume])
         {
             yield return $"remove the slot tag from each volume that {misfit.Slot} must not use: "
-                + $"{DuplicateVolumes.Untag("VOLUME", settings.Region)}";
+                + $"{DuplicateVolumes.Untag(["VOLUME"], settings.Region)}";
             yield break;
         }
 
@@ -67,17 +65,19 @@ internal sealed class SlotVolumes(Func<IAmazonEC2> ec2, QuorumSettings settings,
         var snapshot = volume.IsAttached() ? null : misfit.Snapshot;
         if (snapshot is null)
             yield return "take a snapshot of the volume, wait until it completes, and use its id as SNAPSHOT below: "
-                + $"aws ec2 create-snapshot --volume-id {volume.VolumeId} {Region}";
+                + ShellCommand.Of($"aws ec2 create-snapshot --volume-id {volume.VolumeId} --region {settings.Region}");
 
         var wanted = misfit.Wanted;
-        var key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? $" --kms-key-id {arn}" : "";
+        string[] key = wanted.Text("kmsKeyId") is ['a', 'r', 'n', ..] arn ? ["--kms-key-id", arn] : [];
         var tags = ((string[])["Name", ClusterTag, SlotTag]).Select(tag => $"{{Key={tag},Value={wanted.Tag(tag)}}}");
-        yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {misfit.Slot} needs: "
-            + $"aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} "
-            + $"--availability-zone {wanted.Text("availabilityZone")} --encrypted{key} --volume-type gp3 "
-            + $"--tag-specifications 'ResourceType=volume,Tags=[{string.Join(',', tags)}]' {Region}";
+        var zone = wanted.Text("availabilityZone");
+        var create = ShellCommand.Of($"aws ec2 create-volume --snapshot-id {snapshot ?? "SNAPSHOT"} --availability-zone {zone}")
+            .With(["--encrypted", .. key, "--volume-type", "gp3"])
+            .With("--tag-specifications", $"ResourceType=volume,Tags=[{string.Join(',', tags)}]")
+            .With("--region", settings.Region);
+        yield return $"recreate the volume from its EBS snapshot, with the zone and encryption that {misfit.Slot} needs: {create}";
         yield return "only then untag the original volume (if you untag it earlier, the slot gets an empty volume): "
-            + $"{DuplicateVolumes.Untag(volume.VolumeId, settings.Region)}";
+            + $"{DuplicateVolumes.Untag([volume.VolumeId], settings.Region)}";
     }
 
     /// <summary>

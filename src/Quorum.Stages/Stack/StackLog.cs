@@ -52,7 +52,8 @@ internal sealed class StackLog(IProgress<StageProgress> progress)
         var resources = Words.Count(plan.Steps.DistinctBy(step => step.Urn).Count(), "resource");
         return $"somebody deployed with a release of Quorum before 1.3.0, which reverted the stack "
             + $"to that release's definition. Deploying your checkout brings it up to date again, and changes {resources}. "
-            + $"Ask that person to update Quorum before they deploy again, with git pull or with {Advice.To("Update")}";
+            + $"Ask that person to update Quorum before they deploy again, "
+            + $"with {ShellCommand.Of("git pull")} or with {Advice.To("Update")}";
     }
 
     /// <param name="tense">Either "will" or "would".</param>

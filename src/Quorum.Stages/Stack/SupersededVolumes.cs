@@ -27,7 +27,8 @@ internal static class SupersededVolumes
         if (pairs.Count == 0) return;
 
         var lines = pairs.Select(pair => $"{Environment.NewLine}  {pair.Old.Name}: {pair.Old.Id} was to be replaced by {pair.New.Id}");
-        var deletions = pairs.Select(pair => $"aws ec2 delete-volume --volume-id {pair.New.Id} --region {settings.Region}");
+        var deletions = pairs.Select(
+            pair => ShellCommand.Of($"aws ec2 delete-volume --volume-id {pair.New.Id} --region {settings.Region}"));
         throw new StageException(
             "The stack update was refused. An earlier update began to replace these volumes, "
                 + $"and this update would delete the old ones with their data:{string.Concat(lines)}",

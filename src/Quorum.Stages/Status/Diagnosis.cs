@@ -282,7 +282,7 @@ internal static class Diagnosis
             return ($"{shards.Index} has too many replicas: each of the {nodes} eligible nodes already has a copy", remedy);
         }
 
-        var retry = Superuser.Curl("POST", "'/_cluster/reroute?retry_failed&filter_path=acknowledged'").With("--confirm", seen.ClusterName);
+        var retry = Superuser.Curl("POST", "/_cluster/reroute?retry_failed&filter_path=acknowledged").With("--confirm", seen.ClusterName);
         var explain = Advice.To("Curl", "/_cluster/allocation/explain");
         Remedy fix = $"fix the cause of the failures, and retry: {retry}";
         Remedy wait = $"{WaitAndCheck}; if the copies stay unassigned, find the setting or limit that blocks each node: {explain}";

@@ -120,7 +120,7 @@ internal static class SlotLinks
         var volumes = slot.Machine!.Volumes.Select(volume => volume.Id).ToList();
         var why = $"{Words.List(volumes)} have the slot's tag, which can happen after restoring an EBS snapshot; "
             + $"{volumes[0]} is the oldest, and so probably the original";
-        var untag = DuplicateVolumes.Untag(string.Join(' ', volumes.Skip(1)), seen.Infra?.Region);
+        var untag = DuplicateVolumes.Untag(volumes.Skip(1), seen.Infra?.Region);
         Remedy remedy = $"first check which volume has the slot's latest data. If that is {volumes[0]}, "
             + $"remove the tag from the others as an administrator: {untag}; then run {Advice.Status}\n"
             + $"to use a restored volume instead, see {Advice.Docs("stack")}";
@@ -130,8 +130,9 @@ internal static class SlotLinks
     private static DiagnosedProblem HeldVolume(SlotSymptoms slot, Symptoms seen)
     {
         var volume = slot.Machine!.Volumes[0];
-        var force = volume.IsHolderRunning ? "" : " --force";
-        var detach = $"aws ec2 detach-volume --volume-id {volume.Id}{force} --region {seen.Infra?.Region}";
+        string[] force = volume.IsHolderRunning ? [] : ["--force"];
+        var detach = ShellCommand.Of($"aws ec2 detach-volume --volume-id {volume.Id}")
+            .With([.. force, "--region", seen.Infra?.Region ?? "REGION"]);
         var (holder, first) = volume.IsHolderRunning
             ? ("which is running", "unmount the volume on that instance, and ")
             : ("which is not running but has not released the volume", "");

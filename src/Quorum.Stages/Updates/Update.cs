@@ -59,7 +59,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         {
             throw new StageException(
                 "Update works only in a repository that uses Quorum's packages. This build runs on Quorum's sources, not on its packages.",
-                "to update a clone of Quorum, run git pull");
+                $"to update a clone of Quorum, run {ShellCommand.Of("git pull")}");
         }
 
         var next = TemplateLock.Read(PackagesLock);
@@ -113,7 +113,7 @@ internal sealed partial class Update(string root, string? packaged = null)
         if (dryRun) return StageOutcome.Planned(nameof(Update), $"would have {summary}");
 
         return StageOutcome.Changed(nameof(Update), summary)
-            .Advising($"review the changes with git diff; then run {Advice.Plan}");
+            .Advising($"review the changes with {ShellCommand.Of("git diff")}; then run {Advice.Plan}");
     }
 
     /// <param name="last">The file's text in the previous template version, or null if the file is new in this version.</param>

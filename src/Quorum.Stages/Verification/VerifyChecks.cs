@@ -152,7 +152,8 @@ public static class VerifyChecks
                 _ => Skip($"{bastion.InstanceId} is {bastion.PingStatus}; ClusterAccess = direct needs no bastion"),
             })),
         new("service-linked-role", Account,
-            "To create the service-linked role of ECS, run aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com",
+            "To create the service-linked role of ECS, run "
+                + ShellCommand.Of("aws iam create-service-linked-role --aws-service-name ecs.amazonaws.com"),
             facts => facts.Slots.Count(slot => slot.NeedsMemory > 0) is > 0 and var running
                 ? Pass($"the service-linked role of ECS exists, since ECS already runs {running} services")
                 : Skip("no service runs yet; ECS creates this role with the first service, and the deploy role allows that")),
@@ -214,8 +215,7 @@ public static class VerifyChecks
         var cpus = missing.Sum(slot => InstanceTypes.Find(slot.InstanceType)?.VirtualCpus ?? 0);
         return Skip(
             $"{string.Join(", ", missing.Select(slot => slot.Name))} {(missing.Count == 1 ? "has" : "have")} no running instance; {cpus} "
-                + "more vCPUs are needed. Quorum does not check whether your EC2 quota allows that. To see the quota, "
-                + "run aws service-quotas get-service-quota --service-code ec2 --quota-code "
-                + StandardInstances);
+                + "more vCPUs are needed. Quorum does not check whether your EC2 quota allows that. To see the quota, run "
+                + ShellCommand.Of($"aws service-quotas get-service-quota --service-code ec2 --quota-code {StandardInstances}"));
     }
 }

@@ -314,7 +314,7 @@ public sealed class BootstrapTests
         Assert.Contains("after [v2] []", (await tree.RunScriptAsync(session, tree.Repository, null)).Lines);
     }
 
-    private static BootstrapTree Tree(string script)
+    internal static BootstrapTree Tree(string script)
     {
         if (script.EndsWith(".ps1", StringComparison.Ordinal)) Assert.SkipWhen(ProcessRun.OnPath("pwsh") == null, "pwsh is not on PATH.");
         Assert.SkipWhen(OperatingSystem.IsWindows(), "The recording dotnet is a shell script.");

@@ -38,6 +38,7 @@ internal sealed class BootstrapTree : IDisposable
             echo "compiled from $(cat src/Some/Code.cs)" >build/bin/Debug/_build.dll ;;
           *)
             printf 'run'; printf ' [%s]' "$@"; echo
+            printf '%s\0' "$@" >>"$fake/arguments"
             echo "process $$"
             echo "root $NUKE_ROOT"
             echo "telemetry $NUKE_TELEMETRY_OPTOUT$DOTNET_CLI_TELEMETRY_OPTOUT$DOTNET_NOLOGO"
@@ -78,6 +79,17 @@ internal sealed class BootstrapTree : IDisposable
     public string? SystemPath { get; set; }
 
     public IReadOnlyList<string> Calls => CallsOf("fake");
+
+    /// <summary>The arguments that each run of the build has received.</summary>
+    public IEnumerable<string[]> BuildArguments
+    {
+        get
+        {
+            var program = At("repository/build/bin/Debug/_build.dll");
+            var recorded = File.Exists(At("fake/arguments")) ? File.ReadAllText(At("fake/arguments")) : "";
+            return recorded.Split($"{program}\0").Skip(1).Select(run => run.Split('\0')[..^1]);
+        }
+    }
 
     public IReadOnlyList<string> CallsOf(string fake) => File.Exists(At(fake + "/calls")) ? File.ReadAllLines(At(fake + "/calls")) : [];
 

@@ -62,6 +62,17 @@ public sealed partial class PrintedCommandTests
         Assert.Equal(["InfraConfigValidator.cs"], written.Distinct().Except(["NextCommand.cs"]));
     }
 
+    /// <summary>A command that is plain text would be neither quoted for the user's shell nor kept on one line.</summary>
+    [Fact]
+    public void Sources_OfTheProduct_WriteOtherProgramsCommandsAsData()
+    {
+        var written = from source in Sources
+                      from command in OtherProgram().Matches(AsData().Replace(source.Code, ""))
+                      select $"{source.File}: {command}";
+
+        Assert.Empty(written);
+    }
+
     [Fact]
     public void Command_AfterARunInANewRegion_IsAccepted()
     {
@@ -109,4 +120,11 @@ public sealed partial class PrintedCommandTests
 
     [GeneratedRegex(@"\./build\.sh (?!Docs)[A-Z]|SameCommand")]
     private static partial Regex Written();
+
+    [GeneratedRegex(@"(ShellCommand\.Of\(|posix:|powerShell:|cmd:)\s*\$?"".*")]
+    private static partial Regex AsData();
+
+    // A fixed command between backticks needs no quoting, and is never wrapped.
+    [GeneratedRegex(@"[ ""(](aws [a-z0-9-]+ [a-z]+-[a-z]+|(docker|git) (pull|fetch|login)|(docker|gh|git|pulumi) [a-z]+ -)")]
+    private static partial Regex OtherProgram();
 }

@@ -187,7 +187,7 @@ public sealed class PulumiProvisionerTests : PulumiTest
         var error = await Assert.ThrowsAnyAsync<StageException>(() => RunAsync("stateBackend=s3://state secretsProvider=awskms://alias/x"));
         Assert.False(pulumi.Called("cancel"));
         Assert.Contains("Ann Lee@ann.corp.example (pid 1)", error.Message, StringComparison.Ordinal);
-        Assert.Contains("PULUMI_BACKEND_URL='s3://state' pulumi cancel", error.WayOut, StringComparison.Ordinal);
+        Assert.Contains("PULUMI_BACKEND_URL=s3://state pulumi cancel", error.WayOut, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Running.Display;
 
 namespace Quorum.Tests.Reports;
 
@@ -64,7 +65,7 @@ public sealed class NextCommandTests
     [InlineData("Delete or move indices", "")]
     public void Parts_OfAWayOut_AreItsCommandsAndTheWordsAround(string text, string commands)
     {
-        var parts = NextCommand.Parts(text).ToList();
+        var parts = MessageParts.Of(text).ToList();
         Assert.Equal(text, string.Concat(parts.Select(part => part.Text)));
         Assert.Equal(commands, string.Join('|', parts.Where(part => part.IsCommand).Select(part => part.Text)));
     }

@@ -1,4 +1,5 @@
 using CsCheck;
+using Quorum.Foundation;
 using Quorum.Running.Display;
 
 namespace Quorum.Tests.Reports;
@@ -10,10 +11,22 @@ public sealed class WordWrapTests
     [InlineData("./build.sh Docs disk-full")]
     [InlineData("""./build.sh Curl '/a?b' --curl-body '{"a": 1, "b": "c d"}' --confirm prod""")]
     [InlineData("""PUT /books/_settings {"index.number_of_replicas": 1}""")]
+    [InlineData("./build.sh Deploy --profile prod --infra-options natGateways=one bastion=false")]
+    [InlineData("`aws sts get-caller-identity`")]
+    public void WrittenCommand_AtAnyWidth_StaysOnOneLine(string command) => AssertOnOneLine(command);
+
+    [Theory]
     [InlineData("git switch --detach 3f9c21ab && ./build.sh Deploy --profile prod")]
     [InlineData("AWS_SHARED_CREDENTIALS_FILE='/a b/key' aws ssm delete-parameters --names /a /b")]
     [InlineData("eval \"$(aws configure export-credentials --format env)\"")]
-    public void Command_AtAnyWidth_StaysOnOneLine(string command)
+    public void SuggestedCommand_AtAnyWidth_StaysOnOneLine(string command)
+    {
+        Invocation.Current = new("local", [], []);
+
+        AssertOnOneLine($"{ShellCommand.ForBashOnly(command)}");
+    }
+
+    private static void AssertOnOneLine(string command)
     {
         var text = $"  → if the slot's disk is full, run {command}, and then check the cluster's health again";
         foreach (var width in Enumerable.Range(40, 81))

@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Clients.Aws;
 
 /// <summary>
@@ -58,7 +60,7 @@ internal sealed record MissingInstance(string Name, ScalingActivity? Activity, s
             var cause = (failure.InnerException as Amazon.Runtime.AmazonServiceException)?.ErrorCode ?? "no response";
             if (cause == "ValidationError") return new(name, null, $"the Auto Scaling group {group} does not exist") { LacksGroup = true };
 
-            var command = $"aws autoscaling describe-scaling-activities --auto-scaling-group-name {group}";
+            var command = ShellCommand.Of($"aws autoscaling describe-scaling-activities --auto-scaling-group-name {group}");
             var why = $"the last scaling activity could not be read ({cause}); an administrator can read it with {command}";
             return new(name, null, why);
         }

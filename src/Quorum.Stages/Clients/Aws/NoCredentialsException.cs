@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Amazon.Runtime;
+using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws;
 
@@ -15,7 +16,7 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
     /// <summary>
     /// Advice to export the AWS CLI's credentials. The CLI supports sources that the SDK does not, such as <c>aws login</c>.
     /// </summary>
-    public static readonly string Export = $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
+    public static string Export => $"if the AWS CLI is logged in, export its credentials: {ExportCommand}";
 
     private const string ChainFailure = "Failed to resolve AWS credentials";
 
@@ -28,9 +29,10 @@ internal sealed partial class NoCredentialsException(Exception cause) : AmazonCl
         "instance metadata",
     ];
 
-    private static string ExportCommand => OperatingSystem.IsWindows()
-        ? "aws configure export-credentials --format powershell | Invoke-Expression"
-        : "eval \"$(aws configure export-credentials --format env)\"";
+    private static ShellCommand ExportCommand => ShellCommand.ForEachShell(
+        posix: "eval \"$(aws configure export-credentials --format env)\"",
+        powerShell: "aws configure export-credentials --format powershell | Invoke-Expression",
+        cmd: "for /f \"delims=\" %c in ('aws configure export-credentials --format windows-cmd') do @%c");
 
     private static string Describe(Exception cause)
     {

@@ -21,8 +21,9 @@ internal sealed class Checkout(string root)
         if (GitPaths.TopOf(root) is not { } top) return null;
         if (GitProgram.Run(root, ["rev-parse", "--git-dir"], Stream.Null) is not { ExitCode: not 0, Errors: var errors }) return null;
 
-        var folder = Invocation.Quoted(top.Replace(Path.DirectorySeparatorChar, '/'));
-        var trust = $"if another user owns the folder, trust it: git config --global --add safe.directory {folder}";
+        var folder = top.Replace(Path.DirectorySeparatorChar, '/');
+        var addSafeDirectory = ShellCommand.Of($"git config --global --add safe.directory {folder}");
+        var trust = $"if another user owns the folder, trust it: {addSafeDirectory}";
         var isWorktree = File.Exists(Path.Combine(top, GitPaths.DotGit));
         var fix = isWorktree ? $"check that the repository which {folder}/.git names is available; {trust}" : trust;
         return Problem.Warning($"git refuses to read this repository ({errors.Split('\n')[0].Trim()})", fix);

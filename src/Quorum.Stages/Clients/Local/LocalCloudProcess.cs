@@ -198,7 +198,9 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     {
         var wait = new Wait("the embedded AWS to exit", StopLimit, Pauses, clock);
         if (!await wait.UntilAsync(() => Task.FromResult(LocalMachine.Current.HasExited(pid)), cancellation))
-            throw new StageException($"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.", $"kill {pid}");
+            throw new StageException(
+                $"The embedded AWS (pid {pid}) did not exit within {StopLimit.TotalSeconds:0} s.",
+                ShellCommand.Of($"kill {pid}").ToString());
     }
 
     // If the embedded AWS has locked its state folder but does not respond, it is starting or shutting down. Wait until it responds or

@@ -126,7 +126,7 @@ internal sealed record Deployed
         throw new StageException(
             $"Nothing was changed, because cluster {settings.ClusterName} was deployed with Quorum {Version.Parse(newer)}, "
                 + $"and you are running the older Quorum {QuorumRelease.Own}. Continuing would revert the changes of the newer release.",
-            $"get the commit that has the newer release (git pull), then {Advice.Again}\n"
+            $"get the commit that has the newer release ({ShellCommand.Of("git pull")}), then {Advice.Again}\n"
                 + $"to continue with the older release anyway: {settings.Consent.Allowing([OlderRelease])}");
     }
 }

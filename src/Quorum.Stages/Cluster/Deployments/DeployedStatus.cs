@@ -95,7 +95,7 @@ internal sealed record DeployedStatus(string? Commit, string Text)
 
         if (checkout.TimeOf(commit) is null)
         {
-            var fetch = checkout.IsShallow() ? "git fetch --unshallow" : "git fetch";
+            var fetch = checkout.IsShallow() ? ShellCommand.Of("git fetch --unshallow") : ShellCommand.Of("git fetch");
             yield return $"your git clone lacks that commit; to see how far {branch} is ahead, run: {fetch}";
             yield break;
         }

@@ -49,7 +49,8 @@ public sealed record ClusterLogin(string User, string PasswordParameter, string 
         var read =
             $"{aws} --region {region} ssm get-parameter --with-decryption --name {PasswordParameter} --query Parameter.Value --output text"
             + $" | sed 's/.*/user = \"{User}:&\"/'";
-        return $"curl --noproxy '*' --connect-to {url.Authority}:127.0.0.1:{tunnel} --cacert {caFile} -K <({read}) '{url}'";
+        var ca = ShellSyntax.Posix.Quote(caFile);
+        return $"curl --noproxy '*' --connect-to {url.Authority}:127.0.0.1:{tunnel} --cacert {ca} -K <({read}) '{url}'";
     }
 
     /// <summary>Without the password, so that no log can show it.</summary>

@@ -42,7 +42,7 @@ internal static class SecretGuards
                 + $"certificates, because the CA's key ({loss.Lost.Names.CurrentCa}) is missing too.",
             $"do not restart any slot; either store the CA's key in SSM again, "
                 + $"or copy the matching file (ca.crt, node.crt or node.key) from the slot's running "
-                + $"container into the lost parameter (aws ssm put-parameter), then {Advice.Again}");
+                + $"container into the lost parameter ({ShellCommand.Of("aws ssm put-parameter")}), then {Advice.Again}");
     }
 
     /// <summary>Returns the run's <c>QuorumSettings</c> if the cluster exists and uses TLS, and null otherwise.</summary>

@@ -32,7 +32,7 @@ internal sealed partial class PluginZips(IReadOnlyDictionary<string, bool> files
             return new($"images/elasticsearch has no {missing}", "put the zip file there, and do not exclude it in .dockerignore");
         }
 
-        return files[path] ? null : new($"{path} is not a zip file", "download it again, or run git lfs pull");
+        return files[path] ? null : new($"{path} is not a zip file", $"download it again, or run {ShellCommand.Of("git lfs pull")}");
     }
 
     /// <returns>The URL from which the installer reads the zip file.</returns>

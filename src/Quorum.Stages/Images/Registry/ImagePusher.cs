@@ -56,8 +56,8 @@ public sealed class ImagePusher(DockerEngine engine, RegistryLogin login, IClock
             $"The disk that holds .nuke/temp/local is full or read-only: free space there, then run {Advice.Again}"),
         (
             "no space left on device",
-            "The Docker engine's disk is full: check its usage with docker system df, then free space. "
-                + "If you use docker system prune, it also deletes every stopped container on the machine."),
+            $"The Docker engine's disk is full: check its usage with {ShellCommand.Of("docker system df")}, then free space. "
+                + $"If you use {ShellCommand.Of("docker system prune")}, it also deletes every stopped container on the machine."),
         ("name unknown|repository.*not exist", $"The repository was deleted during the push: run {Advice.Again}"),
         (
             "denied|403 Forbidden",

@@ -35,8 +35,7 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
                     + $"Each has a tag that starts with {LifecyclePolicy.KeepPrefix}, which protects it from ECR's lifecycle policy.",
                 $"Remove that tag from old images that you no longer need. "
                     + $"Leave the tag on every image that a cluster runs now, or ran recently and may need for a rollback. "
-                    + $"To remove a tag, run aws ecr batch-delete-image --repository-name {repository} --image-ids "
-                    + $"imageTag={LifecyclePolicy.KeepPrefix}…");
+                    + $"To remove a tag, run {TagRemoval}");
         var wanted = new BatchGetImageRequest
         {
             RepositoryName = repository,
@@ -140,4 +139,7 @@ public sealed class ImageRetention(IAmazonECR ecr, string repository)
         while (request.NextToken is not null);
         return tagged;
     }
+
+    private ShellCommand TagRemoval =>
+        ShellCommand.Of($"aws ecr batch-delete-image --repository-name {repository} --image-ids imageTag={LifecyclePolicy.KeepPrefix}…");
 }

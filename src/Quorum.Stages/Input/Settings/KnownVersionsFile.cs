@@ -41,7 +41,9 @@ public static class KnownVersionsFile
         catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException)
         {
             throw new StageException(
-                $"{Name} cannot be used: {LockFile.Why(error)}", $"correct it, or restore it with git checkout -- {Name}", error);
+                $"{Name} cannot be used: {LockFile.Why(error)}",
+                $"correct it, or restore it with {ShellCommand.Of($"git checkout -- {Name}")}",
+                error);
         }
     }
 }

@@ -33,7 +33,7 @@ internal static class LockFile
         {
             throw new StageException(
                 $"{name} cannot be used: {Why(error)}",
-                $"restore the file with git checkout -- {name}, or delete it and run {Advice.To(pin)}", error);
+                $"restore the file with {ShellCommand.Of($"git checkout -- {name}")}, or delete it and run {Advice.To(pin)}", error);
         }
     }
 

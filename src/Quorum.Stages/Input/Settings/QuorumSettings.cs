@@ -245,10 +245,12 @@ public sealed record QuorumSettings
     public string LocalKeyFile => Path.Combine(LocalFolder, "credentials");
 
     /// <summary>The command prefix that runs the AWS CLI in the shell commands that Quorum prints.</summary>
-    internal string AwsCli => Cloud == CloudKind.Aws
-        ? "aws"
-        : $"NO_PROXY=127.0.0.1 AWS_SHARED_CREDENTIALS_FILE='{LocalKeyFile.Replace("'", @"'\''")}' "
-            + $"aws --profile default --endpoint-url {LocalEndpoint}";
+    internal ShellCommand AwsCli => Cloud == CloudKind.Aws
+        ? ShellCommand.Of("aws")
+        : ShellCommand.Of($"aws --profile default --endpoint-url {LocalEndpoint}") with
+        {
+            Variables = [("NO_PROXY", "127.0.0.1"), ("AWS_SHARED_CREDENTIALS_FILE", LocalKeyFile)],
+        };
 
     /// <summary>The shared folder that replaces the S3 snapshot bucket on the embedded AWS.</summary>
     public string LocalSnapshotFolder => Path.Combine(LocalFolder, "snapshots");

@@ -9,10 +9,13 @@ internal static class ConsoleText
 {
     public static bool IsTerminal(this IAnsiConsole console) => console.Profile.Capabilities.Interactive;
 
-    /// <summary>Wraps text for a terminal. A log keeps its long lines, so that it can be searched.</summary>
+    /// <summary>
+    /// Writes a message's commands for the user's shell, and wraps the message for a terminal. A log keeps its long lines, so that it can
+    /// be searched.
+    /// </summary>
     public static string Fit(this IAnsiConsole console, string text, int? indent = null)
     {
-        if (!console.IsTerminal()) return text;
+        if (!console.IsTerminal()) return MessageParts.Printed(text);
 
         // Redact first, because a secret that contains a space would no longer match after wrapping.
         return WordWrap.Apply(Redaction.Shared.Apply(text), console.Profile.Width, indent);

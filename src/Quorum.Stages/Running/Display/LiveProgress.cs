@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Running.Display;
 using Spectre.Console;
@@ -180,5 +181,10 @@ public sealed class LiveProgress : IProgress<StageProgress>
         : Flat(value.State);
 
     // Progress text can have several lines, for example an instruction of an image build.
-    internal static string Flat(string? text) => string.Join(' ', (text ?? "").Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+    internal static string Flat(string? text)
+    {
+        // The spaces in a command's arguments must stay as they are.
+        var parts = MessageParts.Of(text ?? "").Select(part => part.IsCommand ? part.Text : Regex.Replace(part.Text, @"\s+", " "));
+        return string.Concat(parts).Trim();
+    }
 }

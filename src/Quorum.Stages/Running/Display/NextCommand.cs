@@ -18,8 +18,14 @@ public static partial class NextCommand
     public static string For(string text, string profile, IEnumerable<string> arguments)
     {
         var run = Setting.Run(profile, [.. arguments]);
-        text = Target().Replace(text, match => string.Join(' ', [match.Value, .. run.Carried(Read(match.Groups["target"].Value, match))]));
+        text = Target().Replace(text, WithCarriedOptions);
         return Same().Replace(text, match => run.Write(Read(Advice.Again.Target, match)));
+
+        string WithCarriedOptions(Match command)
+        {
+            var carried = run.Carried(Read(command.Groups["target"].Value, command));
+            return string.Join(' ', [command.Value, .. carried.Select(ShellSyntax.Posix.Quote)]);
+        }
     }
 
     private static Advice Read(string target, Match command) => command.Groups["option"].Captures
@@ -27,27 +33,15 @@ public static partial class NextCommand
         .Aggregate(Advice.To(target), (advice, words) => advice.With(words[0], words.ElementAtOrDefault(1)));
 
     /// <summary>
-    /// Splits one step of an error's advice into commands and prose. For example, "then run ./build.sh Deploy" becomes the prose "then run
-    /// " and the command "./build.sh Deploy".
+    /// Returns the build command that starts at a position of a text that this run did not write, such as a team's message or a stored
+    /// description. Only the script's name is adapted to the user's shell, because the quoting is the author's.
     /// </summary>
-    internal static IEnumerable<(bool IsCommand, string Text)> Parts(RemedyStep step) =>
-        from part in step.Parts
-        let text = part.ToString()
-        let isOneCommand = part.Command is not null && !text.Contains(DeployedCheckout.DryRunFirst, StringComparison.Ordinal)
-        from piece in isOneCommand ? [(true, text)] : Parts(text)
-        select piece;
-
-    /// <summary>Splits a text into commands that a user can copy into a terminal, and the prose around them.</summary>
-    internal static IEnumerable<(bool IsCommand, string Text)> Parts(string text)
+    internal static MessagePart? WrittenAt(string text, int at)
     {
-        var at = 0;
-        foreach (Match command in Command().Matches(text))
-        {
-            if (command.Index > at) yield return (false, text[at..command.Index]);
-            yield return (true, command.Value);
-            at = command.Index + command.Length;
-        }
-        if (at < text.Length) yield return (false, text[at..]);
+        if (Command().Match(text, at) is not { Success: true, Value: var written }) return null;
+
+        var arguments = written[Invocation.Script.Length..];
+        return new(written, new(written.Split(' ')) { Verbatim = shell => shell.Script + arguments });
     }
 
     // Matches the start of a command, such as "./build.sh Curl /_cat/nodes". A lookahead captures the options that follow. "./build.sh
@@ -62,8 +56,7 @@ public static partial class NextCommand
 
     // Matches a complete command: targets, options with their values, the page argument of Docs and the path argument of Curl.
     [GeneratedRegex(
-        @"(?:git switch --detach [0-9a-f]+ && )?"
-        + @"\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'?/[^\s,;]+|--[a-z-]+(?: (?:'[^']*'|[^\s,;'-][^\s,;']*))?))*"
-        + @"|(?<=^|\s)(?:docker pull|curl) \S.*")]
+        @"\G\./build\.sh(?: (?:Docs [a-z][a-z-]*|[A-Z][A-Za-z]+\b|'[^'\n]*'|(?:/|\w+[=/])[^\s,;]+"
+        + @"|--[a-z-]+(?: [^\s,;'-](?:[^\s,;')]|,(?=\S))*)?))*")]
     private static partial Regex Command();
 }

@@ -10,27 +10,11 @@ internal static partial class WordWrap
 {
     private const string Indent = "  ";
 
-    /// <summary>One word of a shell command, which may have spaces inside quotes.</summary>
-    private const string Word = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|\S)+)""";
-
-    /// <summary>Matches a space inside a command. A space after a comma, semicolon, full stop or colon ends the command instead.</summary>
-    private const string Space = "(?<![,;.:]) ";
-
-    /// <summary>Matches a Quorum command in a message: <c>./build.sh</c> with its targets, paths, options and option values.</summary>
-    private const string OwnCommand =
-        $@"\./build\.sh\S*(?:{Space}(?:(?:Docs|Curl|--[a-z-]+) (?!--){Word}|(?=[-A-Z/'<>|&]){Word}|(?<=[<>|&] ){Word}))*";
-
-    /// <summary>
-    /// Matches a command of a program other than Quorum. Its syntax is unknown, so the match extends to the end of the clause.
-    /// </summary>
-    private const string OtherCommand =
-        $"(?:aws|cd|curl|docker|dotnet|eval|gh|git|pulumi|python3|rm|sudo|(?:node|source)(?= artifacts/))(?:{Space}{Word})+";
+    /// <summary>One word, which may have spaces inside quotes.</summary>
+    private const string Word = """(?>(?:(?<!\w)'[^']*'|"[^"]*"|`[^`]*`|\S)+)""";
 
     /// <summary>A request to Elasticsearch, with its JSON body if it has one.</summary>
-    private const string Request = @"(?:GET|PUT|POST|DELETE) [/_]\S*(?: \{.*\}\S*)?";
-
-    /// <summary>A command, with any environment variables that are set before it.</summary>
-    private const string Command = $"[(`]?(?:[A-Z_]+={Word} )*(?:{OwnCommand}|{OtherCommand}|{Request})";
+    private const string Request = @"\(?(?:GET|PUT|POST|DELETE) [/_]\S*(?: \{.*\}\S*)?";
 
     /// <summary>Matches a quantity that must stay on one line: a size such as "5 GiB", or a count such as "ec2 Subnet × 6".</summary>
     private const string Amount = @"(?:\w+ )?\S+ × \S+|[\d.]+ (?:[s%]|[GM]iB|USD)(?!\w)\S*";
@@ -39,24 +23,36 @@ internal static partial class WordWrap
     public static string Apply(string text, int width, int? indent = null)
     {
         var lines = text.ReplaceLineEndings("\n").Split('\n');
-        return string.Join(Environment.NewLine, lines.SelectMany(line => line.Length <= width ? [line] : Rows(line, width, indent)));
+        return string.Join(Environment.NewLine, lines.SelectMany(line => Rows(line, width, indent)));
     }
 
-    private static IEnumerable<string> Rows(string line, int width, int? indent)
+    private static IEnumerable<string> Rows(string message, int width, int? indent)
     {
+        var parts = MessageParts.Of(message).ToList();
+        var line = string.Concat(parts.Select(part => part.Printed));
+        if (line.Length <= width) return [line];
+
+        // For the layout, each command is replaced with a single word of the same length.
+        var layout = string.Concat(parts.Select(part => part.IsCommand ? new string('x', part.Printed.Length) : part.Text));
         var margin = Margin().Match(line).Value;
         var continuation = indent is { } columns ? new string(' ', columns) : ContinuationOf(margin);
+        var pieces = Piece().Matches(layout, margin.Length).Select(piece => line.Substring(piece.Index, piece.Length));
+        return Fill(pieces, width, margin, continuation);
+    }
+
+    private static IEnumerable<string> Fill(IEnumerable<string> pieces, int width, string margin, string continuation)
+    {
         var row = margin;
-        foreach (Match piece in Piece().Matches(line, margin.Length))
+        foreach (var piece in pieces)
         {
             if (row == margin || row.Length + piece.Length <= width)
             {
-                row += piece.Value;
+                row += piece;
                 continue;
             }
 
             yield return row;
-            var text = piece.Value.TrimStart();
+            var text = piece.TrimStart();
             var fitting = new[] { continuation, Indent }.FirstOrDefault(start => start.Length + text.Length <= width, "");
             row = fitting + text;
         }
@@ -75,6 +71,6 @@ internal static partial class WordWrap
     [GeneratedRegex("^[ │├└─→]*")]
     private static partial Regex Margin();
 
-    [GeneratedRegex($" *(?:{Command}|{Amount}|{Word})")]
+    [GeneratedRegex($" *(?:{Request}|{Amount}|{Word})")]
     private static partial Regex Piece();
 }

@@ -25,7 +25,7 @@ internal sealed class RepairAlternatives(RepairSite site)
     /// <summary>
     /// The reroute API's path, quoted for the shell. Without filter_path, Elasticsearch before 9 returns the entire cluster state.
     /// </summary>
-    private const string ReroutePath = "'/_cluster/reroute?filter_path=acknowledged'";
+    private const string ReroutePath = "/_cluster/reroute?filter_path=acknowledged";
 
     /// <summary>Returns the advice for a shard of which only a stale copy is left: promote that copy, or restore a snapshot.</summary>
     /// <param name="snapshot">The snapshot to suggest, or null if no snapshot has the index.</param>

@@ -36,7 +36,7 @@ internal sealed class RestoredLogins(
 
     private Remedy StoreIt =>
         $"let Quorum log in with the old password: find the value that {names.ElasticPassword} had "
-        + $"at the time of the snapshot (aws ssm get-parameter-history), "
+        + $"at the time of the snapshot ({ShellCommand.Of("aws ssm get-parameter-history")}), "
         + $"store it in the SecureString {SnapshotPasswordParameter}, then {Advice.Again}";
 
     /// <exception cref="StageException">Restoring the users could lock Quorum out. The nodes have no rescue login (a user that a restore

@@ -2,6 +2,7 @@ using System.Net;
 using Amazon.EC2;
 using Amazon.EC2.Model;
 using Quorum.Clients.Aws;
+using Quorum.Foundation;
 using Quorum.Infra.Components;
 using Quorum.Provisioning;
 using Quorum.Stack.Graph;
@@ -49,9 +50,10 @@ internal sealed record ForeignRules(IReadOnlyList<string> Dangers, int Harmless)
         if (!isWide && !(group == "sg-slots" && coversTransport)) return null;
 
         var ports = protocol == "-1" ? "all ports" : from == to ? $"port {from}" : $"ports {from} to {to}";
+        var revoke = ShellCommand.Of(
+            $"aws ec2 revoke-security-group-ingress --group-id {rule.GroupId} --security-group-rule-ids {rule.SecurityGroupRuleId}");
         return $"security group {group} allows traffic from {source} on {ports}, by a rule that Quorum did not create. "
-            + "To remove the rule, run this in the cluster's region: "
-            + $"aws ec2 revoke-security-group-ingress --group-id {rule.GroupId} --security-group-rule-ids {rule.SecurityGroupRuleId}";
+            + $"To remove the rule, run this in the cluster's region: {revoke}";
     }
 
     private static Content ContentOf(SecurityGroupRule rule) => new(

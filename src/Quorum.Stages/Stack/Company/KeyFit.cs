@@ -80,8 +80,9 @@ internal sealed class KeyFit(InfraConfig config, Func<IAmazonKeyManagementServic
         });
 
         var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
-        var grant = $"have the AMI's key shared with {config.AccountId}, then: aws kms create-grant --key-id {key} "
-            + $"--region {config.Region} --grantee-principal {config.AutoScalingRole} --operations {string.Join(' ', operations)}";
+        var createGrant = ShellCommand.Of($"aws kms create-grant --key-id {key} --region {config.Region}")
+            .With(["--grantee-principal", config.AutoScalingRole, "--operations", .. operations]);
+        var grant = $"have the AMI's key shared with {config.AccountId}, then: {createGrant}";
         return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
     }
 

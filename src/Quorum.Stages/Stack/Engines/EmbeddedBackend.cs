@@ -60,7 +60,9 @@ internal sealed class EmbeddedBackend(QuorumSettings settings, IClock clock)
     {
         if (File.Exists(_lock))
             throw new StackLockedException(
-                settings.Profile, $"locked by 1 lock(s): {File.ReadAllText(_lock)}", $"rm {Path.GetRelativePath(settings.Root, _lock)}");
+                settings.Profile,
+                $"locked by 1 lock(s): {File.ReadAllText(_lock)}",
+                ShellCommand.Of($"rm {Path.GetRelativePath(settings.Root, _lock)}").ToString());
 
         var own = StackLock.OfThisProcess(clock.Now);
         File.WriteAllText($"{_lock}.new", $"created by {own.User}@{own.Host} (pid {own.Pid}) at {clock.Now.UtcDateTime:s}Z");

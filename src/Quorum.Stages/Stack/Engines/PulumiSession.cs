@@ -100,7 +100,7 @@ internal sealed class PulumiSession(QuorumSettings settings)
     public StackException Explain(string verb, CommandException failed, IReadOnlyList<string>? causes = null)
     {
         if (failed is ConcurrentUpdateException)
-            return new StackLockedException(settings.Profile, failed.Message, $"{ByHand("cancel")} --yes");
+            return new StackLockedException(settings.Profile, failed.Message, ByHand("cancel", "--yes").ToString());
 
         if (failed.Message.Contains("PULUMI_ACCESS_TOKEN must be set", StringComparison.Ordinal))
             return new(
@@ -121,11 +121,11 @@ internal sealed class PulumiSession(QuorumSettings settings)
         failed.Message.Split("\nstderr:") is [_, .., var errors] && errors.Trim() is [_, ..] text ? text : "the CLI reported no reason";
 
     // Without PULUMI_BACKEND_URL, the CLI would use the backend that the user last logged in to.
-    private string ByHand(string command)
-    {
-        var backend = settings.Infra.StateBackend is { Length: > 0 } url ? $"PULUMI_BACKEND_URL='{url}' " : "";
-        return $"cd infra && {backend}pulumi {command} --stack {settings.Profile}";
-    }
+    private ShellCommand ByHand(string verb, params string[] options) =>
+        new(["pulumi", verb, "--stack", settings.Profile, .. options, "--cwd", "infra"])
+        {
+            Variables = settings.Infra.StateBackend is { Length: > 0 } url ? [("PULUMI_BACKEND_URL", url)] : [],
+        };
 
     private void CheckSecrets(Func<string, string?> environment)
     {

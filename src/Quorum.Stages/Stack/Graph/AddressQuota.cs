@@ -30,8 +30,8 @@ internal sealed class AddressQuota(IAmazonEC2 ec2, string region)
         var (used, quota) = usage.Value;
         if (used + needed <= quota) return;
 
-        var request = $"aws service-quotas request-service-quota-increase --region {region} --service-code ec2 "
-            + $"--quota-code {QuotaCode} --desired-value {used + needed}";
+        var request = ShellCommand.Of($"aws service-quotas request-service-quota-increase --region {region} --service-code ec2")
+            .With("--quota-code", QuotaCode, "--desired-value", $"{used + needed}");
         Remedy remedy = $"request a higher quota: {request}";
         var oneGatewayFits = needed > 1 && used < quota;
         if (oneGatewayFits)
