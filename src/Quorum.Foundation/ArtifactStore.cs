@@ -18,10 +18,11 @@ public sealed class ArtifactStore(string folder, Redaction redaction)
     {
         var path = PathOf(name);
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        var masked = Path.GetExtension(name) == ".json" ? redaction.ApplyToJson(text) : redaction.Apply(text);
         var temporary = $"{path}.{Guid.NewGuid():N}.tmp";
         try
         {
-            File.WriteAllText(temporary, redaction.Apply(text), new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
+            File.WriteAllText(temporary, masked, new UTF8Encoding(encoderShouldEmitUTF8Identifier: false));
             File.Move(temporary, path, overwrite: true);
         }
         finally

@@ -6,7 +6,10 @@ namespace Quorum.Foundation;
 public static class Markdown
 {
     /// <summary>One line of plain text: nothing in it acts as Markdown or HTML.</summary>
-    public static string Inline(string text) => string.Concat(text.ReplaceLineEndings(" ").Select(character => character switch
+    /// <remarks>Secrets are masked first, because they would not be recognised after escaping.</remarks>
+    public static string Inline(string text) => Escape(Redaction.Shared.Apply(text));
+
+    internal static string Escape(string text) => string.Concat(text.ReplaceLineEndings(" ").Select(character => character switch
     {
         '&' => "&amp;",
         '<' => "&lt;",

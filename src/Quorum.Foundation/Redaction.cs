@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Text;
 using System.Text.Encodings.Web;
+using System.Text.Json;
 using System.Text.RegularExpressions;
+using System.Text.Unicode;
 
 namespace Quorum.Foundation;
 
@@ -17,6 +19,8 @@ public sealed partial class Redaction
     /// <summary>Redacting shorter text would remove ordinary words. The pipeline makes no secret this short.</summary>
     public const int MinLength = 6;
 
+    private const int MostPasses = 8;
+
     private ImmutableArray<string> _forms = [];
 
     /// <summary>The registry of the whole process.</summary>
@@ -27,7 +31,7 @@ public sealed partial class Redaction
     public bool Add(string? secret)
     {
         if (secret is null || secret.Trim().Length < MinLength) return false;
-        var forms = Forms(secret.Trim()).Where(form => form.Length >= MinLength).ToList();
+        var forms = Forms(secret.Trim()).Where(form => form.Length >= MinLength && !Mark.Contains(form)).ToList();
         if (forms.TrueForAll(_forms.Contains)) return true;
 
         // Longest first: a secret may contain another one, and nothing of it may remain.
@@ -48,17 +52,67 @@ public sealed partial class Redaction
         return Add(password);
     }
 
-    /// <summary>The text without any registered secret, private key, Authorization value or password in a URL.</summary>
+    /// <summary>Masks the registered secrets, and those with a recognisable form. A second call changes nothing.</summary>
     public string Apply(string text)
     {
-        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
-        text = PrivateKey().Replace(text, Mark);
-        text = Authorization().Replace(text, match => match.Groups["before"].Value + Mark);
-        return UserInfo().Replace(text, match => $"{match.Groups["before"].Value}{Mark}{match.Groups["at"].Value}");
+        // Masking one secret can make the text around it match another pattern.
+        for (var pass = 0; pass < MostPasses; pass++)
+        {
+            var masked = Base64().Replace(text, encoded => EncodesSecret(encoded.Value) ? Mark : encoded.Value);
+            masked = SecretPatterns.MaskLikely(ApplyToData(masked));
+            if (masked == text) return text;
+
+            text = masked;
+        }
+
+        return Mark;
     }
+
+    /// <summary>
+    /// Masks only what is certainly secret, for data that the user has asked for. A field named <c>token</c> in a document or in the
+    /// response of <c>_analyze</c> must arrive unchanged.
+    /// </summary>
+    internal string ApplyToData(string text)
+    {
+        foreach (var form in _forms) text = text.Replace(form, Mark, StringComparison.Ordinal);
+        return SecretPatterns.MaskCertain(text);
+    }
+
+    /// <summary>Masks each string of a JSON text separately, so that escapes hide no secret and the text remains JSON.</summary>
+    internal string ApplyToJson(string json)
+    {
+        try
+        {
+            JsonDocument.Parse(json).Dispose();
+            return JsonString().Replace(json, literal => MaskLiteral(literal.Value));
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return Apply(json);
+        }
+    }
+
+    /// <summary>Returns whether the value of a field or setting must be hidden, because of its name or its content.</summary>
+    internal bool IsSecret(string name, string value) => SecretPatterns.IsSecretField(name, value) || Apply(value) != value;
 
     /// <summary>For a process that plays one cluster after the other, and would get slower with each.</summary>
     internal void Forget() => _forms = [];
+
+    private bool EncodesSecret(string base64)
+    {
+        var bytes = new byte[base64.Length];
+        if (!Convert.TryFromBase64String(base64, bytes, out var length) || !Utf8.IsValid(bytes)) return false;
+
+        var text = Encoding.UTF8.GetString(bytes, 0, length);
+        return SecretPatterns.MaskLikely(ApplyToData(text)) != text;
+    }
+
+    private string MaskLiteral(string literal)
+    {
+        var text = JsonElement.Parse(literal).GetString()!;
+        var masked = Apply(text);
+        return masked == text ? literal : $"\"{JsonEncodedText.Encode(masked)}\"";
+    }
 
     private static IEnumerable<string> Forms(string secret)
     {
@@ -68,7 +122,7 @@ public sealed partial class Redaction
         yield return JavaScriptEncoder.UnsafeRelaxedJsonEscaping.Encode(secret);
         yield return HtmlEncoder.Default.Encode(secret);
         yield return WebUtility.HtmlEncode(secret);
-        yield return Markdown.Inline(secret);
+        yield return Markdown.Escape(secret);
         yield return Convert.ToBase64String(Encoding.UTF8.GetBytes(secret));
         // Many tools print a secret with several lines, such as a key, line by line.
         foreach (var line in secret.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
@@ -79,19 +133,11 @@ public sealed partial class Redaction
 
     private const int LineLength = 16;
 
-    [GeneratedRegex("-----BEGIN [A-Z ]*PRIVATE KEY-----.*?(-----END [A-Z ]*PRIVATE KEY-----|\\z)", RegexOptions.Singleline)]
-    private static partial Regex PrivateKey();
+    [GeneratedRegex("[A-Za-z0-9+/]{16,}={0,2}")]
+    private static partial Regex Base64();
 
-    // After the header's name any token counts; without the name, only one that is not a plain word.
-    [GeneratedRegex(
-        @"(?<before>\bAuthorization[""']?\s*[:=]\s*[""']?(Basic|Bearer|ApiKey)\s+"
-        + @"|\b(Basic|Bearer|ApiKey)\s+(?=[A-Za-z]*[0-9+/=]))[A-Za-z0-9+/=._~-]{8,}",
-        RegexOptions.IgnoreCase)]
-    private static partial Regex Authorization();
-
-    // Also in the form that the step summary escapes it to.
-    [GeneratedRegex(@"(?<before>\b[a-z][a-z0-9+.-]*://)[^\s/@:]*:[^\s/@]+(?<at>@|&\#64;)", RegexOptions.IgnoreCase)]
-    private static partial Regex UserInfo();
+    [GeneratedRegex(@"""(?>[^""\\]+|\\.)*""")]
+    private static partial Regex JsonString();
 }
 
 /// <summary>Redacts what is written to standard output and error. Works on whole strings and lines, not on single characters.</summary>
@@ -99,15 +145,20 @@ public sealed class RedactingWriter(TextWriter inner, Redaction redaction) : Tex
 {
     public override Encoding Encoding => inner.Encoding;
 
+    /// <summary>Whether the writer carries a command's result. See <see cref="Redaction.ApplyToData"/>.</summary>
+    internal bool WritesData { get; init; }
+
     public override void Write(char value) => inner.Write(value);
 
-    public override void Write(char[] buffer, int index, int count) => inner.Write(redaction.Apply(new string(buffer, index, count)));
+    public override void Write(char[] buffer, int index, int count) => inner.Write(Masked(new string(buffer, index, count)));
 
-    public override void Write(ReadOnlySpan<char> buffer) => inner.Write(redaction.Apply(new string(buffer)));
+    public override void Write(ReadOnlySpan<char> buffer) => inner.Write(Masked(new string(buffer)));
 
-    public override void Write(string? value) => inner.Write(value is null ? null : redaction.Apply(value));
+    public override void Write(string? value) => inner.Write(value is null ? null : Masked(value));
 
-    public override void WriteLine(string? value) => inner.WriteLine(value is null ? null : redaction.Apply(value));
+    public override void WriteLine(string? value) => inner.WriteLine(value is null ? null : Masked(value));
 
     public override void Flush() => inner.Flush();
+
+    private string Masked(string text) => WritesData ? redaction.ApplyToData(text) : redaction.Apply(text);
 }

@@ -20,6 +20,10 @@ internal static class Words
         return all.Count > most ? $"{shown} and {all.Count - most} more" : shown;
     }
 
+    /// <summary>Spells out line breaks and control characters, so that a name cannot pose as another entry of a list.</summary>
+    public static string OneLine(string text) =>
+        string.Concat(text.Select(each => char.IsControl(each) || each is '\u2028' or '\u2029' ? $"<U+{(int)each:X4}>" : $"{each}"));
+
     /// <summary>Formats a rounded duration, such as a timeout. For a measured duration, use <see cref="Durations.Text"/>.</summary>
     public static string Span(TimeSpan time) => time.TotalMinutes switch
     {

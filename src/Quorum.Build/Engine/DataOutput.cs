@@ -1,5 +1,6 @@
 using Nuke.Common;
 using Quorum.Build.Targets;
+using Quorum.Foundation;
 using Quorum.Settings;
 using Spectre.Console;
 
@@ -8,7 +9,7 @@ namespace Quorum.Build.Engine;
 /// <summary>Reserves standard output for a command's machine-readable result.</summary>
 internal static class DataOutput
 {
-    private static TextWriter? _reserved;
+    private static TextWriter? _forData, _reserved;
 
     /// <summary>The standard output.</summary>
     public static TextWriter Writer => _reserved ?? Console.Out;
@@ -20,6 +21,13 @@ internal static class DataOutput
     /// <summary>The standard error as a console, for warnings and refusals.</summary>
     public static IAnsiConsole Errors =>
         Reporting.Terminal.Create(Console.Error, Console.IsErrorRedirected, Environment.GetEnvironmentVariable);
+
+    /// <summary>Makes the writer the standard output, with secrets masked.</summary>
+    public static void Install(TextWriter output)
+    {
+        Console.SetOut(new RedactingWriter(output, Redaction.Shared));
+        _forData = TextWriter.Synchronized(new RedactingWriter(output, Redaction.Shared) { WritesData = true });
+    }
 
     /// <summary>
     /// Reserves standard output for the result of a command such as <c>Status --json</c>, and sends all other output to standard error.
@@ -33,7 +41,7 @@ internal static class DataOutput
         var printsData = input.Targets.Contains(nameof(IDocs.Docs)) || commands.Any(command => command.PrintsData);
         if (!printsData) return;
 
-        _reserved = Console.Out;
+        _reserved = _forData ?? Console.Out;
         Console.SetOut(Console.Error);
     }
 }

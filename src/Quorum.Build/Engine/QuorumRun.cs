@@ -128,7 +128,7 @@ internal sealed class QuorumRun(NukeBuild build, BuildInput input)
 
         // Redact secrets in the console's output and error writers, because all console output passes through them.
         SecretVariables.Register(Redaction.Shared);
-        Console.SetOut(new RedactingWriter(RunnerSafeWriter.InActions(Console.Out), Redaction.Shared));
+        DataOutput.Install(RunnerSafeWriter.InActions(Console.Out));
         Console.SetError(new RedactingWriter(RunnerSafeWriter.InActions(Console.Error), Redaction.Shared));
     }
 

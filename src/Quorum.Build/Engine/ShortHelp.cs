@@ -18,7 +18,7 @@ internal sealed class ShortHelp(Type build, BuildInput input) : IOnBuildInitiali
         (nameof(QuorumBuild.Deploy), "Deploys your changes, then tests the cluster"),
         (nameof(IPlan.Plan), "Shows what Deploy would do"),
         (nameof(IInspect.Status), "Shows health and nodes; accepts --watch or --json"),
-        (nameof(IInspect.Logs), "Prints the last hour of logs, e.g. Logs --logs-of es-a1"),
+        (nameof(IInspect.Logs), "Prints the newest log lines, e.g. Logs --logs-of es-a1"),
         (nameof(IInspect.Curl), "Reads from Elasticsearch: Curl /_cat/nodes"),
         (nameof(IOperate.Connect), "Opens a local port to the cluster, for your own tools"),
         (nameof(ISnapshots.Snapshot), "Takes a snapshot now"),

@@ -47,7 +47,7 @@ public interface IInspect : ILocalCloud, IPlan
         .Executes(() => Session.RunAsync(Session.Commands.Status));
 
     Target Logs => _ => _
-        .Description("Prints the last hour of the nodes' logs; --logs-of selects one slot")
+        .Description("Prints the nodes' newest 200 log lines of the last hour; --logs-of selects one slot")
         .Executes(() => Session.RunAsync(Session.Commands.Logs));
 
     Target Curl => _ => _

@@ -9,11 +9,11 @@ namespace Quorum.Cluster;
 /// <summary>Reads the logs of the slots' containers.</summary>
 internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
 {
-    private const int Lines = 200;
+    public const int Lines = 200;
 
     /// <param name="slot">Null for all slots.</param>
     /// <exception cref="InputException">The cluster has no such slot.</exception>
-    public Task<IReadOnlyList<LogLine>> LastAsync(string? slot, CancellationToken cancellation)
+    public Task<IReadOnlyList<LogLine>> LastAsync(string? slot, int lines, CancellationToken cancellation)
     {
         var names = infra.Slots.Select(each => each.Name).ToList();
         if (infra.Kibana is not null) names.Add(KibanaComponent.Name);
@@ -21,6 +21,6 @@ internal sealed class ClusterLogs(StageContext context, InfraOutputs infra)
         if (slot is not null && !names.Contains(slot))
             throw new InputException([new("LogsOf", slot, $"one of {Words.List(names)}")]);
 
-        return new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, Lines, cancellation);
+        return new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock).LastAsync(slot, lines, cancellation);
     }
 }

@@ -30,11 +30,11 @@ internal sealed record Change(
 
             return Id.Kind == Kind.Synonyms
                 ? SynonymRules.Differences(Stored.Body, Wanted.Body)
-                : JsonTree.Differences(Stored.Body, Wanted.Body);
+                : JsonTree.Differences(FlatDefinition.Of(Stored), FlatDefinition.Of(Wanted));
         }
     }
 
-    public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id}{(Why is null ? "" : $": {Why}")}";
+    public override string ToString() => $"{Verb.ToString().ToLowerInvariant()} {Id.Shown}{(Why is null ? "" : $": {Why}")}";
 }
 
 /// <summary>The changes that make a cluster match <c>cluster/</c>. They are computed without sending any request.</summary>
@@ -53,7 +53,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     public string Losses => string.Concat(
         from change in Changes
         where change.Verb is Verb.Remove or Verb.Disable
-        group change.Id by change.Verb into ids
+        group change.Id.Shown by change.Verb into ids
         select $"; {(ids.Key == Verb.Remove ? "removed" : "disabled")} {string.Join(", ", ids)}");
 
     /// <summary>
@@ -139,7 +139,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             if (change.Note is not null) yield return $"    {change.Note}";
         }
 
-        if (ByHand.Count > 0) yield return $"made by hand, left alone: {string.Join(", ", ByHand)}";
+        if (ByHand.Count > 0) yield return $"made by hand, left alone: {Words.List(ByHand.Select(id => id.Shown))}";
     }
 
     /// <returns>Null if the cluster already has the definition.</returns>

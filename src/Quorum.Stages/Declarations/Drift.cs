@@ -69,7 +69,7 @@ internal static class Drift
         if (transient is null || JsonTree.Texts(transient).SequenceEqual(JsonTree.Texts(setting.Body))) return null;
 
         var name = setting.Id.Name;
-        var value = JsonTree.LooksSecret(name, transient) ? "(secret)" : string.Join(", ", JsonTree.Texts(transient));
+        var value = FlatDefinition.Of(setting with { Body = transient }).Shown(path: "");
         var clear = Superuser.Curl("PUT", Kind.Setting.Api).With("--curl-body", $$$"""{"transient":{"{{{name}}}":null}}""");
         return new(
             $"the transient value {value} was set by hand, and overrides the value in cluster/. Deploy does not clear it",

@@ -35,8 +35,13 @@ internal sealed record ExportCommand : Command
         }
 
         var warnings = leftOut.Select(text => KeyValuePair.Create(StageOutcome.Warning, text));
-        return Outcome(files.Count, write).With([.. warnings, .. CreatedByElastic(content, declared)]);
+        return Outcome(files.Count, write).With([.. warnings, .. CreatedByElastic(content, declared), .. Logins(content, declared)]);
     }
+
+    private static IEnumerable<KeyValuePair<string, string>> Logins(ClusterContent content, List<Id> declared) =>
+        from id in ChangeSet.Between(content, []).ByHand.Except(declared)
+        where id.Kind == Kind.User
+        select KeyValuePair.Create(id.Shown, "left out, because Export does not write users.yml");
 
     /// <summary>
     /// Lists the definitions that are skipped because Elasticsearch or Kibana created them, although they are not marked as built in.
@@ -44,7 +49,7 @@ internal sealed record ExportCommand : Command
     private static IEnumerable<KeyValuePair<string, string>> CreatedByElastic(ClusterContent content, List<Id> declared) =>
         from stored in content.Stored.Values
         where !stored.IsBuiltIn && ElasticManaged.Includes(stored) && !declared.Contains(stored.Id)
-        select KeyValuePair.Create($"{stored.Id}", "left out, because Elasticsearch or Kibana created it");
+        select KeyValuePair.Create(stored.Id.Shown, "left out, because Elasticsearch or Kibana created it");
 
     private StageOutcome Outcome(int files, bool write)
     {
@@ -75,7 +80,7 @@ internal sealed record ExportCommand : Command
                 || (isSetting ? declaresSettings : files.ContainsKey(path));
 
             var why = WhyLeftOut(found, alone, isTaken) ?? WhyUnreadable(context, found, path, alone);
-            if (why is not null) leftOut.Add($"left out {found}: {why}");
+            if (why is not null) leftOut.Add(Words.OneLine($"left out {found}: {why}"));
             else if (!files.TryAdd(path, alone)) files[path][found.Name] = body.DeepClone();
         }
 
@@ -85,8 +90,10 @@ internal sealed record ExportCommand : Command
     private static string? WhyLeftOut(Id id, JsonObject body, bool isTaken)
     {
         if (id.Kind == Kind.OtherUser) return "its password cannot be read";
-        if (JsonTree.Leaves(body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value)))
-            return "it seems to hold a secret";
+
+        var secrets = new FlatDefinition(id.Name, JsonTree.Flat(body)).SecretPaths.ToList();
+        if (secrets.Count > 0) return $"it seems to hold a secret in {Words.List(secrets, most: 5)}; if it does not, add it by hand";
+
         return isTaken ? "it belongs in a file that already exists in cluster/, and Export overwrites no files; add it by hand" : null;
     }
 

@@ -1,11 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
 
 namespace Quorum.Declarations;
 
-internal static partial class JsonTree
+internal static class JsonTree
 {
     private const int HashCharacters = 16;
 
@@ -43,23 +42,20 @@ internal static partial class JsonTree
     }
 
     /// <summary>Describes the differences, for display only. The result is not used to decide what to apply.</summary>
-    public static IEnumerable<string> Differences(JsonNode stored, JsonNode wanted) =>
-        Differences(Flat(stored), Flat(wanted));
-
-    public static IEnumerable<string> Differences(Dictionary<string, string> before, Dictionary<string, string> after)
+    public static IEnumerable<string> Differences(FlatDefinition before, FlatDefinition after)
     {
-        foreach (var path in after.Keys.Union(before.Keys))
+        foreach (var path in after.Values.Keys.Union(before.Values.Keys))
         {
-            var old = before.GetValueOrDefault(path);
-            var next = after.GetValueOrDefault(path);
+            var old = before.Values.GetValueOrDefault(path);
+            var next = after.Values.GetValueOrDefault(path);
             if ((old ?? "") == (next ?? "")) continue;
 
             var isDefault = next is null && IsDefault(path, old);
-            var isFilledIn = next == "{}" && HasValuesBelow(path, before);
+            var isFilledIn = next == "{}" && HasValuesBelow(path, before.Values);
             if (isDefault || isFilledIn) continue;
 
             var label = path.Length == 0 ? "" : $"{path}: ";
-            yield return $"{label}{old ?? "(none)"} → {next ?? "(none)"}".ReplaceLineEndings(" ");
+            yield return $"{label}{before.Shown(path) ?? "(none)"} → {after.Shown(path) ?? "(none)"}".ReplaceLineEndings(" ");
         }
     }
 
@@ -69,34 +65,10 @@ internal static partial class JsonTree
     private static bool HasValuesBelow(string path, Dictionary<string, string> values) =>
         values.Keys.Any(inner => inner.StartsWith($"{path}.", StringComparison.Ordinal));
 
-    /// <summary>
-    /// Returns whether a value looks like a secret, based on its format, its name, or the field that a processor writes it to.
-    /// </summary>
-    public static bool LooksSecret(string path, JsonNode? value)
-    {
-        if (value is null or JsonObject) return false;
-        if (SecretForm().IsMatch($"{value}")) return true;
-
-        var isSetByProcessor = path.EndsWith(".value", StringComparison.Ordinal);
-        var name = isSetByProcessor ? $"{(value.Parent as JsonObject)?["field"]}" : path;
-        return SecretName().IsMatch(name);
-    }
-
-    [GeneratedRegex(
-        @"(passw(or)?d|secret|(api|access|secret|private)_?key|credentials?|authorization|token)\z",
-        RegexOptions.IgnoreCase)]
-    private static partial Regex SecretName();
-
-    [GeneratedRegex(@"://[\w.-]{1,64}:[\w.~!+=-]{1,128}@|\bBearer [\w.=-]{16}|\bAKIA[0-9A-Z]{16}|PRIVATE KEY-----")]
-    private static partial Regex SecretForm();
-
-    /// <summary>Returns the values as strings, keyed by path, with secrets masked.</summary>
+    /// <summary>Returns the values as strings, keyed by path. Secrets are not masked.</summary>
     public static Dictionary<string, string> Flat(JsonNode node) => Leaves(node)
         .GroupBy(leaf => leaf.Path.Replace("template.settings.index.", "template.settings."))
-        .ToDictionary(leaves => leaves.Key, leaves => Shown(leaves.Key, leaves.Last().Value));
-
-    private static string Shown(string path, JsonNode? value) =>
-        LooksSecret(path, value) ? "(secret)" : string.Join(", ", Texts(value));
+        .ToDictionary(leaves => leaves.Key, leaves => string.Join(", ", Texts(leaves.Last().Value)));
 
     private static JsonNode? Sorted(JsonNode? node) => node switch
     {

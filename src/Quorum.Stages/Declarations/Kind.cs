@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Quorum.Foundation;
 using Quorum.Input.Text;
 
 namespace Quorum.Declarations;
@@ -74,6 +75,9 @@ internal sealed record Kind(string Folder, string Noun, string Api, string? Wrap
 internal sealed record Id(Kind Kind, string Name)
 {
     public string Path => $"{Kind.Api}/{Uri.EscapeDataString(Name)}";
+
+    /// <summary>The kind and the name for a list. A name that somebody chose in the cluster may contain a line break.</summary>
+    public string Shown => Words.OneLine(ToString());
 
     public bool IsQuorums => Name.Split('-', '_')[0] == "quorum";
 

@@ -33,7 +33,7 @@ internal sealed class CheckoutReview(StageContext context)
         var problems = folders.SelectMany(ProblemsOf).DistinctBy(problem => problem.What).ToList();
         if (problems is []) return null;
 
-        var lines = string.Concat(problems.Take(PathsNamed).Select(problem => $"\n  {problem.What}"));
+        var lines = string.Concat(problems.Take(PathsNamed).Select(problem => $"\n  {Words.OneLine(problem.What)}"));
         if (problems.Count > PathsNamed) lines += $"\n  and {problems.Count - PathsNamed} more";
 
         var remedy = Remedy.Join(problems.Select(problem => problem.Remedy).DistinctBy(fix => fix.ToString()));

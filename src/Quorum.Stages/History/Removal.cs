@@ -54,6 +54,6 @@ internal sealed record Removal(string Verb, string Name = "")
            group removal.Name by removal.Verb into names
            select names.Key == OfSlot
                ? $"remove {Words.Count(names.Count(), "slot")}: {Words.List(names)}"
-               : $"{names.Key} {Words.List(names)}".TrimEnd(),
+               : $"{names.Key} {Words.OneLine(Words.List(names))}".TrimEnd(),
     ];
 }

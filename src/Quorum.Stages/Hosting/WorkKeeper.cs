@@ -149,7 +149,7 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
         var own = new WorkRecord(finish.Target, context.Lock.Lent.Name, context.Clock.Now)
         {
             Options = WithoutSecrets(WorkOption.Of(finish)),
-            Settings = WithoutSecrets(TypedOptions.Of(run.Settings, finish)) ?? [],
+            Settings = [.. TypedOptions.Of(run.Settings, finish).Select(Masked)],
             Commit = new Checkout(run.Settings.Root).Head(),
         };
 
@@ -179,6 +179,10 @@ internal sealed class WorkKeeper(IReadOnlyList<Command> plan)
             + $"so Quorum cannot tell whether an earlier command was interrupted. This run continues, and overwrites the parameter.");
         return [];
     }
+
+    /// <summary>An option with a secret is kept, because the command that finishes the work would undo it otherwise.</summary>
+    private static WorkOption Masked(WorkOption option) =>
+        new(Redaction.Shared.Apply(option.Name), option.Value is null ? null : Redaction.Shared.Apply(option.Value));
 
     /// <returns>The command's options, or null if any of them contains a known secret. A partial list is never returned, because it would
     /// describe a different command.</returns>

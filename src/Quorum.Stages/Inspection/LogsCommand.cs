@@ -4,7 +4,7 @@ using Quorum.Running;
 
 namespace Quorum.Inspection;
 
-/// <summary>Prints what the containers wrote within the last hour.</summary>
+/// <summary>Prints the newest lines that the containers wrote within the last hour.</summary>
 /// <param name="LogsOf">A slot's name, or null for all slots.</param>
 internal sealed record LogsCommand(string? LogsOf) : View
 {
@@ -15,10 +15,17 @@ internal sealed record LogsCommand(string? LogsOf) : View
     protected override async Task ShowAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var lines = await cluster.LogsAsync(LogsOf, run.Cancellation);
 
-        foreach (var line in lines)
+        // One extra line shows whether any are left out.
+        var lines = await new ClusterLogs(run.Context, cluster.Infra).LastAsync(LogsOf, ClusterLogs.Lines + 1, run.Cancellation);
+
+        foreach (var line in lines.TakeLast(ClusterLogs.Lines))
             run.Output.Print(Redaction.Shared.Apply($"{line.At:HH:mm:ss.fff} {line.Slot} {line.Text}"));
         if (lines.Count == 0) run.Output.Say("no log lines were written within the last hour");
+        if (lines.Count <= ClusterLogs.Lines) return;
+
+        var tail = run.Settings.AwsCli.With("--region", cluster.Infra.Region, "logs", "tail", cluster.Infra.LogGroup, "--since", "1h");
+        if (LogsOf is not null) tail = tail.With("--log-stream-name-prefix", $"{LogsOf}/");
+        run.Output.Say($"These are only the newest {ClusterLogs.Lines} lines. To read the whole last hour: {tail}");
     }
 }

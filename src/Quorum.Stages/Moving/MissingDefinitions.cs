@@ -137,6 +137,6 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
         const int longestName = 200;
         var name = definition.Id.Name;
         var isFileName = name.Length <= longestName && Uri.EscapeDataString(name) == name;
-        return isFileName && !JsonTree.Leaves(definition.Body).Any(leaf => JsonTree.LooksSecret(leaf.Path, leaf.Value));
+        return isFileName && !FlatDefinition.Of(definition).SecretPaths.Any();
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Unicode;
+using Quorum.Foundation;
 
 namespace Quorum.Reports;
 
@@ -69,6 +70,7 @@ internal sealed class HtmlPage
         null => "",
         HtmlPage part => part._text,
         double number => Math.Round(number, 2).ToString(CultureInfo.InvariantCulture),
-        _ => Encoder.Encode(Convert.ToString(hole, CultureInfo.InvariantCulture) ?? ""),
+        // Mask first, because a secret would not be recognised after encoding.
+        _ => Encoder.Encode(Redaction.Shared.Apply(Convert.ToString(hole, CultureInfo.InvariantCulture) ?? "")),
     };
 }

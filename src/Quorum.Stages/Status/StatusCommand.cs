@@ -155,7 +155,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
         {
             var text = StatusView.Json(await ReadAsync());
             run.Context.Artifacts.WriteText("status.json", text + "\n");
-            run.Output.Print(text);
+            run.Output.Print(Redaction.Shared.ApplyToJson(text));
         }
         else if (Watch)
         {

@@ -229,8 +229,8 @@ public sealed class ClusterFilesTests : LabScenario
         using var context = new StageContext(Lab.Settings, Lab.Clock);
         var (before, after) = (Declare("30d", "hunter1"), Declare("3d", "hunter2"));
 
-        Assert.Contains("min_age: 30d → 3d", after.Since(before.Hashes, before.Values));
-        Assert.DoesNotContain("hunter", after.Since(before.Hashes, before.Values) + string.Concat(after.Values!.Values));
+        Assert.Contains("min_age: 30d → 3d", after.Since(before.Hashes, before.Values).Text);
+        Assert.DoesNotContain("hunter", after.Since(before.Hashes, before.Values).Text + string.Concat(after.Values!.Values));
 
         ClusterDeclarations Declare(string age, string password)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Quorum.Foundation;
 
 namespace Quorum.Cluster.Deployments;
 
@@ -52,7 +53,9 @@ internal sealed record Difference(Item Item, string? From = null, string? To = n
 
     public Difference Reversed() => new(Item, To, From);
 
-    public override string ToString() => Item.Kind switch
+    public override string ToString() => Words.OneLine(Describe());
+
+    private string Describe() => Item.Kind switch
     {
         ItemKind.Secret when From is null || To is null => $"secure setting {Item.Name} ({Verb})",
         ItemKind.Secret => $"secure setting {Item.Name} version {From} → {To}",

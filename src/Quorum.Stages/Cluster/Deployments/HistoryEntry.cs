@@ -42,7 +42,7 @@ internal sealed record HistoryEntry(int Number = 0, DateTimeOffset At = default,
     [JsonIgnore]
     public bool IsCompleted => Result?.StartsWith(Completed, StringComparison.Ordinal) == true;
 
-    public static IEnumerable<string> Indented(IEnumerable<string> changes) => changes.Select(change => Indent + change);
+    public static IEnumerable<string> Indented(IEnumerable<string> changes) => changes.Select(change => Indent + Words.OneLine(change));
 
     public DeploymentStep? StepOf(StepKind kind) => Steps?.FirstOrDefault(step => step.Kind == kind);
 
@@ -65,6 +65,6 @@ internal sealed record HistoryEntry(int Number = 0, DateTimeOffset At = default,
             { EditedIn: null } clean => $"{clean.Commit}",
             var edited => $"{edited.Commit} with uncommitted changes",
         };
-        return $"{Number,-4} {Durations.Day(At)}  {By}  {commit}  {Result ?? "not finished"}";
+        return $"{Number,-4} {Durations.Day(At)}  {Words.OneLine(By)}  {commit}  {Result ?? "not finished"}";
     }
 }

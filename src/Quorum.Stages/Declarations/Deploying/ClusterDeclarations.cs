@@ -45,11 +45,11 @@ internal sealed class ClusterDeclarations(StageContext context)
         values is null ? [] : DeclarationsHistory.Cuts(_declared, values);
 
     /// <summary>Describes how <c>cluster/</c> has changed since an earlier plan, followed by any warnings about its files.</summary>
-    public string Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
+    public DeclaredPlan Since(Dictionary<string, string>? earlier, Dictionary<string, string>? values = null)
     {
         var changes = DeclarationsHistory.Changes(_declared, earlier ?? [], values);
         var warnings = Planner.WarningsWithoutCluster(isNew: false);
-        return new DeclaredPlan([.. changes], [.. warnings], DiffersFrom(earlier)).Text;
+        return new([.. changes.Select(Words.OneLine)], [.. warnings], DiffersFrom(earlier));
     }
 
     /// <param name="cluster">The cluster to compare with, or null if there is none.</param>

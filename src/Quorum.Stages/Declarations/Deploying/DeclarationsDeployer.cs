@@ -238,7 +238,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         StageOutcome outcome, ChangeSet set, List<Change> done, IEnumerable<string> warnings)
     {
         outcome = outcome.With(Title, done.Count == 0 ? "nothing to change" : string.Join("; ", done));
-        if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", string.Join(", ", set.ByHand));
+        if (set.ByHand.Count > 0) outcome = outcome.With("Made by hand, left alone", Words.List(set.ByHand.Select(id => id.Shown)));
 
         var notDone = set.Changes.Except(done).Select(change => $"{change}");
         outcome = outcome.Warn(notDone.Concat(warnings));

@@ -1,3 +1,5 @@
+using Quorum.Foundation;
+
 namespace Quorum.Declarations.Deploying;
 
 /// <summary>Finds what has changed in <c>cluster/</c> since an earlier plan, using the hashes and values saved with that plan.</summary>
@@ -10,8 +12,9 @@ internal static class DeclarationsHistory
     {
         var values =
             from definition in declared
-            from value in JsonTree.Flat(definition.Body)
-            select ($"{definition.Id}: {value.Key}", value.Value);
+            let flat = FlatDefinition.Of(definition)
+            from path in flat.Values.Keys
+            select ($"{definition.Id}: {path}", flat.Shown(path)!);
         return values.ToDictionary();
     }
 
@@ -28,8 +31,8 @@ internal static class DeclarationsHistory
             yield return existed ? $"update {id}" : $"create {id}";
             if (!existed || earlierValues is null) continue;
 
-            var before = Below(id, earlierValues);
-            var after = Below(id, ValuesOf(declared));
+            var after = FlatDefinition.Of(declared.First(definition => $"{definition.Id}" == id));
+            var before = after with { Values = Unmasked(Below(id, earlierValues), after) };
             foreach (var difference in JsonTree.Differences(before, after)) yield return $"    {difference}";
         }
 
@@ -43,12 +46,29 @@ internal static class DeclarationsHistory
     /// <summary>Returns a line for each retention period that is shorter than in the earlier plan.</summary>
     public static IEnumerable<string> Cuts(IReadOnlyList<Definition> declared, Dictionary<string, string> earlierValues)
     {
-        var values = ValuesOf(declared);
         return
             from definition in declared
-            let before = Below($"{definition.Id}", earlierValues)
-            from cut in Retention.Cuts(definition.Id, before.Count == 0 ? null : before, Below($"{definition.Id}", values))
+            let after = FlatDefinition.Of(definition)
+            let before = Unmasked(Below($"{definition.Id}", earlierValues), after)
+            from cut in Retention.Cuts(definition.Id, before.Count == 0 ? null : before, after.Values)
             select cut;
+    }
+
+    /// <summary>
+    /// Gives each masked value its present content, because nothing shows that it differs. A changed secret still changes the hash of its
+    /// definition.
+    /// </summary>
+    private static Dictionary<string, string> Unmasked(Dictionary<string, string> earlier, FlatDefinition now)
+    {
+        return earlier.ToDictionary(pair => pair.Key, pair => MayBeTheSame(pair.Key, pair.Value) ? now.Values[pair.Key] : pair.Value);
+
+        bool MayBeTheSame(string path, string value)
+        {
+            var wasMasked = value == InputProblem.Secret || value.Contains(Redaction.Mark, StringComparison.Ordinal);
+
+            // Earlier releases also masked the placeholders and switches under a secret's name.
+            return wasMasked && now.Shown(path) is { } shown && (shown == InputProblem.Secret || SecretPatterns.IsHarmless(shown));
+        }
     }
 
     /// <summary>Returns the values of one definition, keyed by JSON path.</summary>

@@ -40,7 +40,11 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         if (whySkipped is not null) notCompared.Add($"the changed definitions were not validated by Elasticsearch: {whySkipped}");
 
         var simulationWarnings = await JudgeRefusalsAsync(refusals, cluster, content, keepsImage, cancellation);
-        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.Acts) { Skipped = notCompared };
+        return new([.. set.Lines()], [.. Warnings(content), .. simulationWarnings], set.Acts)
+        {
+            Skipped = notCompared,
+            Left = [.. set.Changes.Where(change => !change.Acts)],
+        };
     }
 
     /// <summary>
@@ -78,7 +82,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     {
         if (declared.Count == 0) return DeclaredPlan.Empty;
 
-        var steps = declared.Select(definition => $"apply {definition.Id}");
+        var steps = declared.Select(definition => $"apply {definition.Id.Shown}");
         return new([.. steps], [.. WarningsWithoutCluster(isNew)], Changes: true) { Skipped = [$"not compared: {why}"] };
     }
 

@@ -10,8 +10,13 @@ internal sealed record DeclaredPlan(IReadOnlyList<string> Lines, IReadOnlyList<P
     /// <summary>One line for each comparison or validation that could not run.</summary>
     public IReadOnlyList<string> Skipped { get; init; } = [];
 
-    public string Text => string.Concat(Lines.Concat(Notes).Select(line => $"{line}\n"));
+    /// <summary>The differences that Deploy would leave and warn of, such as a disabled user. They are among the lines.</summary>
+    public IReadOnlyList<Change> Left { get; init; } = [];
+
+    public string Text => string.Concat(Lines.Concat(Remarks).Select(line => $"{line}\n"));
 
     /// <summary>The lines to print even if nothing changes: the warnings, and what could not be compared.</summary>
-    public IEnumerable<string> Notes => Skipped.Concat(Warnings.Select(warning => $"warning: {warning}"));
+    public IEnumerable<string> Notes => Left.Select(change => $"warning: {change}").Concat(Remarks);
+
+    private IEnumerable<string> Remarks => Skipped.Concat(Warnings.Select(warning => $"warning: {warning}"));
 }

@@ -84,6 +84,10 @@ public sealed record KeptPlan(
     /// <summary>The settings and hashes that the deployment history would record.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal Dictionary<string, string>? Manifest { get; set; }
+
+    /// <summary>A hash of each value that is masked in this plan, keyed by its JSON path. It is null if there is none.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal Dictionary<string, string>? Masked { get; set; }
 }
 
 [JsonSerializable(typeof(KeptPlan))]

@@ -20,7 +20,7 @@ internal sealed class DeploymentPlanner(StageContext context)
     public async Task<DeploymentPlan> CreateAsync(string? since, CancellationToken cancellation)
     {
         var facts = await ReadAsync(since, cancellation);
-        var kept = await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), facts.Infra, cancellation);
+        var kept = PlanMasking.Mask(await KeepAsync(facts.Infra, cancellation));
         var effects = EffectsOf(facts);
         string[] revertWarnings = facts.WayBack is null ? [] : [$"This deployment {RemovalGuard.GoesBack} {facts.WayBack}."];
         var ofTheProfile = GivenSettings.OfTheProfile(Settings).Concat(RoleWarnings.Of(Settings.Infra.Slots));
@@ -48,7 +48,7 @@ internal sealed class DeploymentPlanner(StageContext context)
     {
         if (EarlierResult.OfPlan(Settings.Root, since) is { } earlier)
         {
-            var before = new EarlierCluster(Settings, earlier);
+            var before = new EarlierCluster(Settings, await UnmaskedAsync(earlier, cancellation));
             return before.IsOfAnotherCluster
                 ? await UncomparedAsync(
                     "the file passed to --since describes a different cluster than your profile. "
@@ -59,6 +59,17 @@ internal sealed class DeploymentPlanner(StageContext context)
         return await WhyNoAccountAsync(cancellation) is { } why
             ? await UncomparedAsync(why, cancellation)
             : await new ClusterComparison(context, _checkout).ReadAsync(cancellation);
+    }
+
+    private async Task<KeptPlan> KeepAsync(InfraPlan infra, CancellationToken cancellation) =>
+        await _checkout.KeepAsync(await _checkout.Image.TagAsync(cancellation), infra, cancellation);
+
+    private async Task<KeptPlan> UnmaskedAsync(KeptPlan earlier, CancellationToken cancellation)
+    {
+        if (!PlanMasking.HasMasks(earlier)) return earlier;
+
+        var infra = await InfraPlan.MakeAsync(Settings, cancellation, earlier.Graph.GetRawText());
+        return PlanMasking.Unmask(earlier, await KeepAsync(infra, cancellation));
     }
 
     /// <summary>Returns the deployment's effects, most destructive first, because a reviewer may read only the first line.</summary>

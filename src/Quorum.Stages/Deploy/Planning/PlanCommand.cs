@@ -22,7 +22,8 @@ internal sealed record PlanCommand(string Root, string? Since) : View
     {
         CheckoutReview.Of(run.Context).RequireComplete(SourceFolders.All(run.Settings));
         var plan = await new DeploymentPlanner(run.Context).CreateAsync(Since, run.Cancellation);
-        var github = new GitHubActions(Environment.GetEnvironmentVariable, Console.Out, Redaction.Shared);
+        var variable = Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable;
+        var github = new GitHubActions(variable, Console.Out, Redaction.Shared);
         var text = new PlanText(plan, run.Settings.ClusterName + AtCommit(plan.Kept.Commit, github.IsActive));
 
         // A CI job always prints the complete plan, because the reader of its log cannot add --verbosity verbose.

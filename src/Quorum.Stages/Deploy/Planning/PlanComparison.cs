@@ -40,18 +40,20 @@ internal sealed class PlanComparison(QuorumSettings settings, PlannedCheckout ch
             _ => $"{Words.List(restarts.Select(note => note.Slot))} restart, in an order that depends on the cluster's state\n",
         };
 
-        return new(infra, image, infra.RenderComparison(), roll, checkout.Declarations.Since(_earlier.Declared, _earlier.Values))
+        var declared = checkout.Declarations.Since(_earlier.Declared, _earlier.Values);
+        return new(infra, image, infra.RenderComparison(), roll, declared.Text)
         {
             Slots = before.PresentSlots,
             Versions = _earlier.Version is null ? [] : [_earlier.Version],
             Restarts = restarts,
             Stack = stack,
             ChangesOutputs = infra.ChangesOutputs,
-            ChangesDeclared = checkout.Declarations.DiffersFrom(_earlier.Declared),
+            ChangesDeclared = declared.Changes,
             Kibana = KibanaChange(kept.KibanaTag),
             Removals = [.. before.Present is null ? [] : Removals.OfStack(before.Graph, settings.Infra), .. OfDefinitions(kept)],
             Others = [.. PlanEffect.If(_earlier.Release != QuorumRelease.Own, $"be the first deployment with Quorum {QuorumRelease.Own}")],
             Problems = AllGuards.Problems(new(settings, before, kept, stack, final) { MissingPin = checkout.Image.MissingPin }),
+            Notes = [.. declared.Notes],
             Basis = Basis(),
             Differences = DifferencesTo(kept),
         };

@@ -43,6 +43,13 @@ public sealed record GivenValue(BuildParameter Parameter, IReadOnlyList<string> 
     /// <summary>Lists what is wrong with a normalized value.</summary>
     internal IEnumerable<InputProblem> Problems(BuildShape build)
     {
+        // The rest of the value is not shown, because it may be a document.
+        if (Text.Contains(Redaction.Mark, StringComparison.Ordinal))
+        {
+            const string unmask = $"Quorum prints this mask in place of a secret; replace {Redaction.Mark} with the real value";
+            return [Parameter.Problem($"…{Redaction.Mark}…", unmask, Place)];
+        }
+
         var takesOneValue = Parameter.Kind is ParameterKind.Text or ParameterKind.Switch;
         if (takesOneValue && Items.Count > 1) return [Parameter.Problem(Text, "expected one value, not a list", Place)];
 

@@ -10,6 +10,9 @@ public static partial class InfraOptions
 {
     public const string Parameter = "InfraOptions";
 
+    /// <summary>The key whose value is a script. No pattern can find every secret in a script, so the whole value is hidden.</summary>
+    internal const string BootCommands = "bootCommands";
+
     private static readonly Option[] All =
     [
         .. InfraConfigKeys.All.Where(key => !key.Option.ByPipeline).Select(OfInfrastructure),
@@ -60,8 +63,10 @@ public static partial class InfraOptions
 
         return settings;
 
-        void Refuse(string value, string right) => problems.Add(new(Parameter, value, right));
+        void Refuse(string value, string right) => problems.Add(new(Parameter, Shown(value), right));
     }
+
+    private static string Shown(string pair) => KeyOf(pair) == BootCommands ? $"{BootCommands}=(not shown)" : pair;
 
     /// <summary>Returns the known key that is closest to a misspelled name, or null.</summary>
     internal static string? NearestKey(string name) => TypedText.Nearest(name, Keys);

@@ -14,6 +14,8 @@ internal static class SettingsValidator
 
     private const string Version = @"^[1-9][0-9]?(\.(0|[1-9][0-9]{0,2})){2}\z";
 
+    private const string Digest = @"@sha[0-9]+:\w*\z";
+
     private const string RepositoryUri =
         @"^(https?://)?([0-9]+\.dkr[.-]ecr[^/]*|public\.ecr\.aws/[^/]+|127\.0\.0\.1:[0-9]+)(/(?<name>[a-z0-9._/-]+))?";
 
@@ -91,7 +93,13 @@ internal static class SettingsValidator
         if (image == QuorumSettings.OfficialImages + version) yield break;
         var colon = image.LastIndexOf(':');
         var tag = colon > image.LastIndexOf('/') ? image[(colon + 1)..] : "";
-        if (image.Contains('@'))
+        var endOfLogin = Regex.Replace(image, Digest, "").LastIndexOf('@');
+        if (endOfLogin >= 0)
+            yield return new(
+                "BaseImage",
+                Redaction.Mark + image[endOfLogin..],
+                "expected repository:tag without a login; Quorum uses the login that `docker login` has stored");
+        else if (image.Contains('@'))
             yield return new(
                 "BaseImage", image, "expected repository:tag without a digest (the digest is kept in images/elasticsearch/base.lock.json)");
         else if (tag.Length == 0)

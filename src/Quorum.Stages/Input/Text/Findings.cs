@@ -33,7 +33,7 @@ internal sealed partial class Findings(string folder = "images/elasticsearch")
             message, $"correct the files named above, then {Advice.Again}; nothing was built or stopped");
     }
 
-    public string Place(string file, int? line) => line is null ? $"{folder}/{file}" : $"{folder}/{file} line {line}";
+    public string Place(string file, int? line) => Words.OneLine(line is null ? $"{folder}/{file}" : $"{folder}/{file} line {line}");
 
     private string Text(string file, int? line, string problem, Remedy remedy)
     {
