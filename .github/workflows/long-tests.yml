@@ -54,6 +54,10 @@ jobs:
           path: artifacts
 
   scenarios:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:
@@ -65,11 +69,13 @@ jobs:
           fetch-depth: 0 # the upgrade test starts from the first release
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       - run: .github/scripts/install-test-tools.sh
-      - run: exec ./build.sh TestScenarios
+      - run: exec ./build.sh TestScenarios --test-part "$PART/2"
+        env:
+          PART: ${{ matrix.part }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:
-          name: scheduled-scenarios
+          name: scheduled-scenarios-${{ matrix.part }}
           path: artifacts
 
   tests:

@@ -50,6 +50,7 @@ public sealed class BackgroundLoadTests
 
     [Theory]
     [MemberData(nameof(BugNames))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Roll_PlantedBug_BreaksItsPromise(string name)
     {
         var (breaks, bug) = Bugs[name];

@@ -65,6 +65,7 @@ public sealed class ReshapingTests
 
     [Theory]
     [MemberData(nameof(BugNames))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Reshaping_PlantedBug_BreaksItsPromise(string name)
     {
         var (_, breaks, bug) = PlantedReshapingBugs.All.Single(each => each.Name == name);

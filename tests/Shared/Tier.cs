@@ -7,11 +7,11 @@ internal static class Tier
 
     public const string Test = "Test";
 
+    /// <summary>The tier of tests that are too slow for <c>Test</c>, but that CI runs for every commit.</summary>
+    public const string EveryCommit = "EveryCommit";
+
     /// <summary>CI runs a sample of this tier's tests for each commit, and the scheduled workflow runs all of them.</summary>
     public const string Ci = "Ci";
-
-    /// <summary>A separate trait that makes a test of the <see cref="Ci"/> tier run for every commit. Its value is the reason.</summary>
-    public const string EveryCommit = "EveryCommit";
 
     /// <summary>The tier of tests that only the scheduled workflow runs.</summary>
     public const string Scheduled = "Scheduled";

@@ -13,11 +13,11 @@ public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Wo
         [.. Directory.GetFiles(Folder, "repository.tgz", SearchOption.AllDirectories).Select(file => Directory.GetParent(file)!.Name)];
 
     public static IEnumerable<TheoryDataRow<string>> Releases => Names.Order(StringComparer.Ordinal)
-        .Select(name => new TheoryDataRow<string>(name).WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.Ci : Tier.Scheduled));
+        .Select(name => new TheoryDataRow<string>(name)
+            .WithTrait(Tier.Name, name == ReleasedState.Newest ? Tier.EveryCommit : Tier.Scheduled));
 
     [Theory]
     [MemberData(nameof(Releases))]
-    [Trait(Tier.EveryCommit, "the packages are what teams get")]
     public async Task Repository_WithCurrentPackages_PrintsItsStepsOnceAndKeepsItsCluster(string release)
     {
         await desk.RunAsync(release, $"tar -xzf '{Folder}/{release}/repository.tgz' && git init -q");

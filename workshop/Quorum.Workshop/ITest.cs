@@ -23,12 +23,12 @@ public interface ITest : IStage
 
     Target Test => _ => _
         .Description("Compiles everything, and runs the unit tests, the in-memory scenarios and a sample of each property test")
-        .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : [Tier.Test, Tier.Ci, Tier.Scheduled]));
+        .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : TestCase.AllTiers));
 
     Target TestScenarios => _ => _
         .Description("Runs the CI tests that start processes or take too long for the Test target")
         .After(Test)
-        .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.Ci));
+        .Executes(() => RunTestsAsync(nameof(TestScenarios), ".Scenarios", Tier.EveryCommit, Tier.Ci));
 
     Target TestScheduled => _ => _
         .Description("Runs the slow tests that CI runs only on a schedule, except those that need real nodes")

@@ -23,6 +23,7 @@ public sealed class InputPropertyTests
         (1, Noise));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_AnIntentInAnySpellingOrderAndSource_IsThatIntent()
     {
         var spelling = Gen.Select(Gen.Int[0, 2], Padding, Padding, Gen.Int);
@@ -54,6 +55,7 @@ public sealed class InputPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_AnyArguments_RunTheRequestedTargetsOrAreRefusedByName()
     {
         var taken = 0;
@@ -77,6 +79,7 @@ public sealed class InputPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_ADamagedFile_KeepsItsDryRunOrIsRefusedWithItsLine()
     {
         const string whole = "{\n\"DryRun\": \"yes\",\n\"VolumeSize\": 300,\n\"InfraOptions\": { \"natGateways\": [\"one\"] }\n}";

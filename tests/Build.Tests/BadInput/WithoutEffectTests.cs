@@ -48,6 +48,7 @@ public sealed class WithoutEffectTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Value_FromAnySource_IsReportedExactlyWhenItChangesNoSlot()
     {
         var verdicts = new HashSet<(string, bool)>();

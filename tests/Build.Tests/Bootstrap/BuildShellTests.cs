@@ -91,6 +91,7 @@ public sealed class BuildShellTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Runs_AtTheSameTime_CompileOnceAndNeverTogether(bool withFlock)
     {
         using var tree = Tree();
@@ -121,6 +122,7 @@ public sealed class BuildShellTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Lock_WithoutAnOwnerForLong_IsTakenOver()
     {
         using var tree = Tree();
@@ -168,6 +170,7 @@ public sealed class BuildShellTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_UnderShellcheck_HasNoFinding()
     {
         var shellcheck = ProcessRun.OnPath("shellcheck");

@@ -36,6 +36,7 @@ public sealed class CompletionTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PowerShell_OffersTheSame()
     {
         Assert.SkipWhen(ProcessRun.OnPath("pwsh") == null, "pwsh is not on PATH.");
@@ -57,6 +58,7 @@ public sealed class CompletionTests
     /// In a zsh that believes itself at a terminal: Tab is pressed, and what completion hands over is printed instead of shown.
     /// </summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Zsh_OffersTheSame()
     {
         Assert.SkipWhen(ProcessRun.OnPath("zsh") == null, "zsh is not on PATH.");

@@ -7,8 +7,7 @@ namespace Build.Tests.Documents;
 
 /// <summary><c>--dry-run</c> of every target: it tells, or is refused by name, and changes nothing.</summary>
 [Collection<SharedCluster>]
-[Trait(Tier.Name, Tier.Ci)]
-[Trait(Tier.EveryCommit, "each new target needs a dry run")]
+[Trait(Tier.Name, Tier.EveryCommit)] // Each new target needs a dry run.
 public sealed class DryRunTests(Ward ward)
 {
     /// <summary>These look only, or run nothing of the cluster's.</summary>

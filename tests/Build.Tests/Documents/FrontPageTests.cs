@@ -9,8 +9,7 @@ public sealed class FrontPageTests
     private readonly IReadOnlyDictionary<string, string> _files = new Page("README.md").Files;
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
-    [Trait(Tier.EveryCommit, "each new resource changes the sample")]
+    [Trait(Tier.Name, Tier.EveryCommit)] // Each new resource changes the sample.
     public async Task Output_OfTheReadme_IsWhatAFirstDeployPrints()
     {
         await using var copy = new RepositoryCopy();

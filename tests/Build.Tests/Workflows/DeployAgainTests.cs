@@ -35,6 +35,7 @@ public sealed class DeployAgainTests
     [InlineData("staging", Continued, Bot, true, "-f commit=89abcdef -f only=both -f chosen-by-person=true")]
     [InlineData("staging", Given, Bot, true, "-f commit=89abcdef -f only=both")]
     [InlineData("staging", """{"chosen-by-person":"false"}""", "GITHUB_ACTOR=ann", true, $"-f commit={Commit} -f only=both")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_ForAnUnfinishedEnvironment_StartsTheSameCommitOrFailsWithTheCommand(
         string environment, string inputs, string variable, bool starts, string command)
     {

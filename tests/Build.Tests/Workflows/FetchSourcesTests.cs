@@ -16,6 +16,7 @@ public sealed class FetchSourcesTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_WithSubmodules_FetchesTheNeededOnesAndOnlyWarnsOfAFailure()
     {
         await CloneAsync("""
@@ -37,6 +38,7 @@ public sealed class FetchSourcesTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_WithLfsFiles_FetchesOnlyTheNeededOnes()
     {
         Assert.SkipWhen(ProcessRun.OnPath("git-lfs") is null, "git-lfs is not on PATH.");
@@ -53,6 +55,7 @@ public sealed class FetchSourcesTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfAChangedSubmodule_ReadsBothVersionsAndGetsNoToken()
     {
         await CloneAsync("""

@@ -27,6 +27,7 @@ public sealed class PlanChangeTests : IDisposable
     [InlineData(Boundary, Unnamed, Ours, Ours)]
     [InlineData(Unnamed, $$"""{ "InfraOptions": { "permissionsBoundary": "arn:aws:iam::{{Ours}}:policy/team" } }""", Ours, Ours)]
     [InlineData(Unnamed, $"// \"DeployAccount\": \"{Ours}\"\n{{}}", Any, Any)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_OfAProfile_IsComparedWithItsBaseInTheProfilesAccount(
         string before, string after, string baseAccount, string account)
     {

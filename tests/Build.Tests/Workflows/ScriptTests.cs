@@ -128,6 +128,7 @@ public sealed class ScriptTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Scripts_AsTheyAre_HaveNothingForShellcheck()
     {
         var shellcheck = ProcessRun.OnPath("shellcheck");

@@ -12,6 +12,7 @@ public sealed class WeeklyDeploymentTests
     [InlineData("", "true", "DEPLOY_WORKFLOW=ship.yml", 0, "[ship.yml] [--ref] [main]", "ship.yml was started")]
     [InlineData("true", "true", "PRODUCTION_BY_HAND=True", 1, "", "a person must start the deployment: `gh workflow run ops-deploy.yml")]
     [InlineData("false", "false", "PRODUCTION_BY_HAND=true", 0, "", "No deployment is due")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Script_AfterTheChecks_StartsOnlyWhatIsDueAndNeverBypassesAGate(
         string staging, string prod, string variable, int exit, string started, string said)
     {

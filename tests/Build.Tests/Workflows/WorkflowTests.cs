@@ -74,6 +74,7 @@ public sealed partial class WorkflowTests
     [InlineData("needs: [smoke, restore]", "needs: [smok, restore]", "smok")]
     [InlineData("ROLE_ARN: ${{ inputs.role }}", "ROLE_ARN: ${{ vars.DEPLOY_ROLE_ARN }}", "vars")]
     [InlineData("      shell: bash\n", "", "shell")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Workflows_ReadByGitHub_HaveAnErrorOnlyWhereOneWasMade(string right, string wrong, string said)
     {
         using var folder = new TemporaryFolder();

@@ -18,6 +18,7 @@ public sealed class ForeignTagTests : PulumiTest
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_ThatARefreshFindsOnARole_IsIgnoredInAnUpdateThatDoesNotRefresh()
     {
         const string type = "aws:iam/role:Role";

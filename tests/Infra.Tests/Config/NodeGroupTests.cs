@@ -67,6 +67,7 @@ public sealed class NodeGroupTests
         Assert.Equal("(no group named master)", Assert.Single((Configs.Full with { NodeGroups = """{"data":{}}""" }).Validate()).Value);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Validate_DamagedText_RefusesItOrGivesAWorkingCluster()
     {
         var text = Configs.Tiered.NodeGroups;

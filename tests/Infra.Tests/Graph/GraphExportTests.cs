@@ -119,6 +119,7 @@ public sealed class GraphExportTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Export_AnyValidConfig_HasUniqueNamesValidLengthsAndCompleteReferences()
     {
         var longest = new Dictionary<string, int>

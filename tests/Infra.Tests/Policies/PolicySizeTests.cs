@@ -33,6 +33,7 @@ public sealed class PolicySizeTests
 
     [Theory]
     [MemberData(nameof(Shapes))]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policies_WithTheLongestNamesAndRealIds_LeaveRoom(string key, bool ownNetwork, bool kibana, bool backup)
     {
         var config = Longest with { KmsKey = key };

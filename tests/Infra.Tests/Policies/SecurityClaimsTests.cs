@@ -13,6 +13,7 @@ public sealed class SecurityClaimsTests
     /// <summary>Actions that a role may use on what is not this cluster's. Whoever gives a role one more has to say why it cannot be
     /// less.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roles_OnThingsOfOthers_MayDoOnlyWhatTheDocumentSays()
     {
         var policies = await RolePolicies.Full;
@@ -57,6 +58,7 @@ public sealed class SecurityClaimsTests
 
     /// <summary>Everything else, a slot more above all, is deployed without a person.</summary>
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Options_ThatNeedAPerson_AreThoseOfTheDocument()
     {
         string[] replacing = ["clusterName", "region", "accountId", "zoneLetters", "vpcCidr", "vpcId", "subnetIds", "iamPath"];

@@ -48,6 +48,7 @@ public sealed class NodeGroupGraphTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OneSlot_AddedToNinety_TouchesOne()
     {
         var ninety = Configs.Full with { DedicatedMasters = false, SlotsPerZone = 30 };

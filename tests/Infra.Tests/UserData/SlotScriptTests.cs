@@ -273,6 +273,7 @@ public sealed class SlotScriptTests : IDisposable
             "SnapshotAgeHours 3 None", "SnapshotAgeMinutes 180 None", "BackupAgeMinutes 180 None",
         })]
     [InlineData("es-b1", new string[0])]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Report_OfARunningNode_SaysWhatTheAlarmsWatch(string master, string[] ofTheCluster)
     {
         Run();
@@ -335,6 +336,7 @@ public sealed class SlotScriptTests : IDisposable
     [InlineData("403", "99", null)]
     [InlineData("404", null, null)]
     [InlineData("500", null, "99999")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Report_OfTheSnapshotAge_CountsOnlyWholeSnapshots(string snapshots, string? hours, string? minutesOfTheBackup)
     {
         Run();
@@ -372,6 +374,7 @@ public sealed class SlotScriptTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Report_OfSearchesAndWrites_TellsWhatWasAddedAndSurvivesARestart()
     {
         Run();
@@ -460,6 +463,7 @@ public sealed class SlotScriptTests : IDisposable
         Assert.Throws<InvalidOperationException>(() => UserData.Script(Configs.Small, Configs.Small.Slots[0], "Z1'; reboot; '"));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Script_Shellcheck_FindsNothing()
     {
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator);

@@ -116,6 +116,7 @@ public sealed class ApplyTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Terminate_OfASlotsInstance_GroupStartsAnotherOnTheSameVolume(bool embeddedAwsEndsMeanwhile)
     {
         await using var ecs = await EcsFixture.StartAsync("es-a1");
@@ -143,6 +144,7 @@ public sealed class ApplyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Template_Changed_ReachesASlotWithItsNextInstanceOnly()
     {
         await using var cloud = await TestCloud.StartAsync();

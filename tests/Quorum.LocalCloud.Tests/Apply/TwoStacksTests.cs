@@ -25,6 +25,7 @@ public sealed class TwoStacksTests
     private static readonly InfraConfig Prod = Staging with { ClusterName = "quorum-prod", CreateGitHubProvider = false };
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecondStack_CreatedAndDeleted_HasItsOwnResourcesAndLeavesTheFirstUnchanged()
     {
         await using var cloud = await TestCloud.StartAsync();

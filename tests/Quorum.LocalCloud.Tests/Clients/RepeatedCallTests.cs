@@ -102,6 +102,7 @@ public sealed class RepeatedCallTests : IAsyncLifetime
     [Theory]
     [InlineData(Dropped, "")]
     [InlineData(400, "TooManyUpdates")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PutParameter_KeepsFailing_IsPassingTroubleForTheRoll(int status, string code)
     {
         _failure = (status, code, int.MaxValue);

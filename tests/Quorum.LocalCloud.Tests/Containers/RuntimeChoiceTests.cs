@@ -20,12 +20,14 @@ public sealed class RuntimeChoiceTests : IDisposable
     [InlineData("", "containers: the Docker engine 28.0 has base")]
     [InlineData("bind source path does not exist: /x", "; share that folder with its virtual machine")]
     [InlineData("exec format error", "simulated nodes: the Docker engine cannot run base: exec format error")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Auto_WithAnEngine_TakesItOnlyIfItCanServe(string refusal, string said) =>
         Assert.Contains(said, await StartAsync(refusal));
 
     [Theory]
     [InlineData("lost+found", "simulated nodes: too little memory")]
     [InlineData("es-a1/.quorum-slot", "containers: ")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Auto_WithAnObstacle_HeedsItForANewClusterOnly(string file, string said)
     {
         var path = Path.Combine(_folder, "volumes", file);

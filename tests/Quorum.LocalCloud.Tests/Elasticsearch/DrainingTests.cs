@@ -29,6 +29,7 @@ public sealed class DrainingTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_ThenAWriteAndACrash_LeavesTheDocumentsOnTheOtherNodeOnly()
     {
         string[] names = ["es-a1", "es-b1"];

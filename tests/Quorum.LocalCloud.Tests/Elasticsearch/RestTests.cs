@@ -148,6 +148,7 @@ public sealed class RestTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ConcurrentWrites_ThroughAStoppingNode_AreOnEveryCopyWhenAcknowledged()
     {
         await using var cluster = await new SimulatedCluster().StartAllAsync();

@@ -5,6 +5,7 @@ namespace Quorum.LocalCloud.Tests.Elasticsearch;
 public sealed class SimulatedNodesTests
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RestartedWorld_OnTheSameVolumes_HasEveryAcknowledgedDocument()
     {
         string folder;
@@ -92,6 +93,7 @@ public sealed class SimulatedNodesTests
             + "documentation for removed settings")]
     [InlineData("node.roles: [ master, dtaa ]", "unknown role [dtaa]")]
     [InlineData("path.logs: ${NOT_THERE}", "Could not resolve placeholder 'NOT_THERE'")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ConfigurationWithAnError_EndsWithOneAndSaysWhy(string config, string reason)
     {
         await using var cluster = new SimulatedCluster { Config = config };
@@ -107,6 +109,7 @@ public sealed class SimulatedNodesTests
     [InlineData("8.19.26", "bootstrap.system_call_filter")]
     [InlineData("8.19.26", "no.such.setting")]
     [InlineData("7.17.29", "http.shutdown_grace_period")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Setting_UnknownToTheVersion_EndsTheNode(string version, string name)
     {
         await using var cluster = new SimulatedCluster { Config = $"indexing_pressure.memory.limit: 15%\n{name}: 1" };

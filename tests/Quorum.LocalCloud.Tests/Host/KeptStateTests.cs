@@ -56,6 +56,7 @@ public sealed class KeptStateTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Process_KilledWhileManyWrite_HasWhatItAnswered()
     {
         const int callers = 6, enough = 40;

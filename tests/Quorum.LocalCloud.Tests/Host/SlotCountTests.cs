@@ -18,6 +18,7 @@ public sealed class SlotCountTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SlotAddedToEachZone_AndTakenAwayAgain_TouchesNoOtherSlotAndAsksForTheVolumes()
     {
         var one = await ProvisionAsync(1);

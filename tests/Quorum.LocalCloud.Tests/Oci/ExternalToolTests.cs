@@ -18,6 +18,7 @@ public sealed class ExternalToolTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _harness.DisposeAsync();
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Skopeo_CopyInspectAndPull_ByTagAndDigest()
     {
         Tool.Needs("skopeo", "--version");

@@ -28,6 +28,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_WhateverHappensToItsOwner_KeepsItsPermissionsUntilItIsUpdatedOrInvalidated()
     {
         var (id, key) = await CreateKeyAsync("""{"name":"all"}""", _owner);
@@ -51,6 +52,7 @@ public sealed class ApiKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Requests_AtTheEdges_GetTheStatusOfARealNode()
     {
         var (id, key) = await CreateKeyAsync("""{"name":"own"}""", _owner);

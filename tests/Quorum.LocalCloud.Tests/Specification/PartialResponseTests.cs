@@ -43,6 +43,7 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
     };
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task EveryCall_WithAPartialResponse_Fails()
     {
         await using var cluster = new RecordedCluster(ApiSpecification.Eight);

@@ -31,6 +31,7 @@ public sealed class SpecificationTests(ITestOutputHelper output)
     [InlineData("POST", Reroute, """{"commands":{}}""", """{"acknowledged":true}""", "cluster.reroute: request.commands is no list")]
     [InlineData("POST", "/a/_bulk?filter_path=x", "{\"creat\":{}}\n{}\n", "{}", "bulk: request[].creat is unknown")]
     [InlineData("PUT", "/_cluster/settings?filter_path=x", "", "{}", "cluster.put_settings: request is missing")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Judge_OfAnExchangeWithOneFault_NamesIt(string method, string target, string body, string answer, string? remark)
     {
         var judge = await ApiSpecification.JudgeAsync(ApiSpecification.Nine);

@@ -148,6 +148,7 @@ public sealed class RunCommandTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task AwsCli_WaitsForACommand()
     {
         Tool.Needs("aws", "--version");

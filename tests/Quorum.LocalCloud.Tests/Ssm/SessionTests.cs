@@ -47,6 +47,7 @@ public sealed class SessionTests : IAsyncLifetime
     [InlineData(Document, "host", "es-a1.another.internal", "InvalidParameters")]
     [InlineData(Document, "host", Node + ".example", "InvalidParameters")]
     [InlineData(Document, "portNumber", "9300", "InvalidParameters")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task StartSession_AnotherDocumentHostOrPort_IsRefused(string? document, string name, string value, string code) =>
         Assert.Equal(code, await CodeAsync(() => _ssm.StartSessionAsync(new()
         {

@@ -10,6 +10,7 @@ public sealed class ChangedTests
     private const int Steps = 60, Choices = 14;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Changed_WhateverHappens_NamesEverythingThatIsOtherwiseNow() =>
         Gen.Select(Gen.Int[0, Choices - 1], Gen.Int[0, 5], Gen.Int[0, 120]).Array[Steps].Seeded().Sample(steps =>
         {

@@ -50,6 +50,7 @@ public sealed class GrowthTests
 
     [Theory]
     [MemberData(nameof(GrowingShapes))]
+    [Trait(Testing.Tier.Name, Testing.Tier.EveryCommit)]
     public void Forecast_OfAGrowingTier_IsWithinATenthOfTheTrueDay(string shape) => Assert.All(Enumerable.Range(1, Seeds), seed =>
     {
         var random = new Random(seed);
@@ -61,6 +62,7 @@ public sealed class GrowthTests
 
     [Theory]
     [MemberData(nameof(LevelShapes))]
+    [Trait(Testing.Tier.Name, Testing.Tier.EveryCommit)]
     public void Forecast_OfATierThatDoesNotGrow_DoesNotWarn(string shape) => Assert.All(Enumerable.Range(1, Seeds), seed =>
     {
         var random = new Random(seed);

@@ -47,6 +47,7 @@ public sealed class CronTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Schedule_WithRandomFields_NeverThrowsAndRunsOnlyLater()
     {
         string[] pieces = ["*", "?", "0", "1", "7", "31", "60", "9999", "99999999999", "-", "/", ",", "L", "W", "#", "FRI", "٣", " ", "d"];

@@ -67,6 +67,7 @@ public sealed class ConfigurationPropertyTests : IDisposable
     [InlineData("Dockerfile", "FROM a:1\nCOPY config ")]
     [InlineData("Dockerfile", "FROM a:1\nENV ")]
     [InlineData("Dockerfile", "FROM a:1\nENTRYPOINT ")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void File_AnyText_IsTakenOrRefusedWithItsLine(string file, string head)
     {
         var refused = new HashSet<bool>();

@@ -490,6 +490,7 @@ public sealed class EntrypointTests : IDisposable
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Shellcheck_TheWrapper_FindsNothing()
     {
         if (!File.Exists("/usr/bin/shellcheck")) Assert.Skip("shellcheck is not installed");

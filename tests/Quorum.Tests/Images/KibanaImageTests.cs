@@ -44,6 +44,7 @@ public sealed class KibanaImageTests : IDisposable
         text, Encoding.UTF8.GetString(Read($"\uFEFF{text.ReplaceLineEndings("\r\n")}").Context.Entries[0].Content.Head(int.MaxValue)));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void File_OfAnyPieces_IsReadOrRefused() => ConfigurationPropertyTests.ForSeeds(
         2000,
         Gen.OneOf("a", "server", ": ", " ", "\n", "\n  ", "- ", "[", "]", "{", "}", ",", "? ", "&x ", "*x", "!", "---", "${A}", "'", "<<: ")

@@ -38,6 +38,7 @@ public sealed class LargeContextTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public void Read_LargeTextFromWindows_LosesItsMarkAndCarriageReturns()
     {
         using var windows = new TeamFolder().Write(Words, "\uFEFF" + Text("\r\n"));

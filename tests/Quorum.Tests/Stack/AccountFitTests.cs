@@ -53,6 +53,7 @@ public sealed class AccountFitTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policy_ThatARefusalPrints_PassesUnchangedAndIsRefusedWithoutAnyOneAction()
     {
         var refusal = await RefusalAsync($"kmsKey={Key}");

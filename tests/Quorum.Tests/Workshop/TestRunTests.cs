@@ -70,7 +70,7 @@ public sealed class TestRunTests
     [Fact]
     public void Share_OfAnyCommit_HasAFifthAndTheTestsOfEveryCommit()
     {
-        var marked = new TestCase("a", "A.a", "A", new() { [Tier.EveryCommit] = ["it is important"] });
+        var marked = new TestCase("a", "A.a", "A", new() { [Tier.Name] = [Tier.EveryCommit] });
         TestCase[] always = [marked, marked with { ID = "b", DisplayName = "A.b" }];
         var others = Enumerable.Range(0, 50).Select(id => new TestCase($"{id}", $"A.{id}", "A"));
 
@@ -78,6 +78,15 @@ public sealed class TestRunTests
 
         Assert.Equal(always, share.Take(2));
         Assert.Equal(12, share.Count);
+    }
+
+    [Fact]
+    public void Share_OfANamespaceWithATestOfEveryCommit_StillHasAnotherOfItsTests()
+    {
+        var always = new TestCase("1", "B.C.a", "B.C", new() { [Tier.Name] = [Tier.EveryCommit] });
+        TestCase[] tests = [always, new("2", "A.C.b", "A.C"), new("3", "B.C.c", "B.C")];
+
+        Assert.Equal(tests, TestPart.Parse("share").Of(tests, test => test));
     }
 
     [Theory]

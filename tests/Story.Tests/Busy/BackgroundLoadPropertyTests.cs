@@ -27,6 +27,7 @@ public sealed class BackgroundLoadPropertyTests
         RequireAsync(All.Single(each => each.Name == situation), slotsPerZone);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_GetsDoneAndNeverLeavesANodeDown()
     {
         var chance = new SeededRandom(SampleSeed.Value);

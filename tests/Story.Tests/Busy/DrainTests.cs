@@ -14,6 +14,7 @@ public sealed class DrainTests : LabScenario
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Snapshot_DuringADrain_FinishesBeforeTheDrain(bool beganByRecord)
     {
         await BeginDrainAsync();

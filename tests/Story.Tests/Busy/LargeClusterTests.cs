@@ -11,6 +11,7 @@ public sealed class LargeClusterTests
     private const long Megabyte = 1_000_000;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Commands_WithManyIndicesAndSnapshots_ReadOnlyTheSnapshotsThatTheyNeed()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
@@ -35,6 +36,7 @@ public sealed class LargeClusterTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfAnIndexThatWasDeletedLongAgo_FindsTheLastSnapshotWithIt()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
@@ -48,6 +50,7 @@ public sealed class LargeClusterTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_OfManyIndices_FitsOnTwoScreens()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);

@@ -11,6 +11,7 @@ public sealed class LargeDocumentTests : LabScenario
     [Theory]
     [InlineData(0, 520, 140_000)]
     [InlineData(20, 120, 140_000)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Drill_OfLargeDocumentsAlsoAfterSmallOnes_ComparesThem(int small, int large, int bytes)
     {
         await FillAsync(shards: 1, small, large, bytes);
@@ -23,6 +24,7 @@ public sealed class LargeDocumentTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Repair_OfLargeDocuments_ReportsItsTimeAndSendsOnlyTheLostOnesThreeTimesCompressed()
     {
         const int documents = 150, bytes = 45_000;

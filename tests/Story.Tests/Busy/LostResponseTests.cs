@@ -10,6 +10,7 @@ public sealed class LostResponseTests : LabScenario
     [Theory]
     [InlineData(WriterProof.IndexPrefix)]
     [InlineData(WriteProbe.IndexPrefix)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TestIndex_WhoseCreationIsRepeated_IsUsed(string prefix)
     {
         HashSet<string> lost = [];
@@ -39,6 +40,7 @@ public sealed class LostResponseTests : LabScenario
     /// <summary>Covers a major upgrade, in which a roll restricts allocation instead of creating restart records.</summary>
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Upgrade_HaltedByAFailedPoll_EnablesAllocationAgain()
     {
         Lab.Set("AllowVersions", "time-series-divergence-9.5");

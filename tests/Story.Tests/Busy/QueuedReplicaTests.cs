@@ -14,6 +14,7 @@ public sealed class QueuedReplicaTests : LabScenario
     [InlineData(3, 1, true)]
     [InlineData(120, 1, true)]
     [InlineData(3, 3, false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Smoke_WhileNewReplicasWait_PassesOnlyIfEachHasANode(int shards, int replicas, bool passes)
     {
         Lab.World.Do(() => Model.CreateIndex(Model.Cluster!.Master!, "large", shards: 9, replicas: 1, bytesPerShard: 1L << 30));

@@ -15,6 +15,7 @@ public sealed class SpeedTests
     [InlineData("m6i.large", Fast, "", null)]
     [InlineData("m6i.4xlarge", "", "", "125mb")]
     [InlineData("m6i.4xlarge", Fast, "node.bandwidth.recovery: { network: 90mb, disk: { read: 90mb, write: 90mb } }", "90mb")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Node_OnAnInstanceAndAVolume_GetsTheNarrowerBandwidthUnlessTheTeamSetsOne(
         string type, string options, string setting, string? bandwidth)
     {
@@ -36,6 +37,7 @@ public sealed class SpeedTests
         "about 4 min at 40 MiB/s; a faster volume would not help, because instance type m6i.large is limited to 70 MiB/s")]
     [InlineData("m6i.4xlarge", "10mb",
         "about 17 min at 10 MiB/s; that is the nodes' configured limit, but these volumes normally get 50 MiB/s")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfADrain_ReportsItsTimeAndWhatAFasterVolumeSaves(string type, string? teams, string said)
     {
         const string groups = """{"data":{},"old":{"Roles":"data","Count":1}}""";

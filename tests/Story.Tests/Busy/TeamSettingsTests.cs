@@ -113,6 +113,7 @@ public sealed class TeamSettingsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Shrink_PinnedToTheLeavingSlot_FinishesBeforeTheSlotLeaves()
     {
         await ExcludeAsync("persistent", Barred);

@@ -22,6 +22,7 @@ public sealed class ExpiryPropertyTests
         RequireAsync(situation, hasCaKey, histories => histories);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Sample_OfThisSeed_IsRenewedByThePrintedCommands()
     {
         var chance = new SeededRandom(SampleSeed.Value);
@@ -31,14 +32,17 @@ public sealed class ExpiryPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatWaitsForTheApplicationsWithoutTheCasKey_KeepsTheCaThatTheyHaveLoaded() =>
         RequireAsync("rotation", hasCaKey: false, all => all.Where(each => each.Expiry == Expiry.Afterwards).TakeLast(1));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatKnowsOfNoApplication_StillAdvisesARestart() =>
         RequireAsync("rotation-without-logins", hasCaKey: true, all => all.Where(each => each.Expiry == Expiry.Afterwards).Take(1));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Rotation_ThatDiedInItsSecondRoll_NamesThePreviousCertificatesWhenTheyHaveExpired() =>
         RequireAsync("rotation-resumed", hasCaKey: false, all => all
             .Where(each => each is { Expiry: Expiry.Afterwards, Point.Write.StopsANode: true }).Skip(1).Take(1));

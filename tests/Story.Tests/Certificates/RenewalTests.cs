@@ -19,6 +19,7 @@ public sealed class RenewalTests : LabScenario
     internal override Shape Shape => WithRoles;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_InTheLastThird_RenewsAsPlannedUnderAClientThatKeepsItsCa()
     {
         using var application = await Lab.HttpAsync();
@@ -174,6 +175,7 @@ public sealed class RenewalTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Commands_AfterTheExpiry_FailAtOnceAndNameTheNextStep()
     {
         Lab.ConfigureRecovery("70mb");

@@ -20,6 +20,7 @@ public sealed class UnreadableCheckoutTests : CheckoutScenario
     [InlineData("link as file", "core.symlinks")]
     [InlineData("broken link", "cluster/ilm is a link")]
     [InlineData("merge", "unresolved conflict")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfAnIncompleteCheckout_StopsBeforeAnyChangeAndNamesTheCause(string situation, string cause)
     {
         var tasks = await Lab.TasksAsync();

@@ -65,6 +65,7 @@ public sealed class CompatibilityTests : LabScenario
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ReleasedClasses_FromTheFirstDeploymentToDestroy_DoTheirCommandsWork()
     {
         var settings = await DeployAsync(Lab);

@@ -15,6 +15,7 @@ public sealed class RotationGuardTests : LabScenario
     private int TrustedCas => ClusterCertificates.CaNames(Parameters.Value($"{Lab.Settings.ParameterPath}/ca-certificate")!).Count;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RotateSecrets_WhileSsmReturnsTheFormerStep_SkipsNoRoll()
     {
         StaleSsm.Begin(Lab, StaleSsm.Lag, only: State);
@@ -26,6 +27,7 @@ public sealed class RotationGuardTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RotateSecrets_WhoseSecondRollChangesNothing_RepeatsIt()
     {
         var run = await RotateWithMisledRollsAsync(1);

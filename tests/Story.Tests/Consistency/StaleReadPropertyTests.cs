@@ -14,7 +14,7 @@ public sealed class StaleReadPropertyTests
 
     public static IEnumerable<TheoryDataRow<string>> Names =>
         from situation in Situations.All
-        let tier = Sample.Contains(situation.Name) ? Tier.Test : Tier.Scheduled
+        let tier = Sample.Contains(situation.Name) ? Tier.EveryCommit : Tier.Scheduled
         select new TheoryDataRow<string>(situation.Name).WithTrait(Tier.Name, tier);
 
     [Theory]

@@ -162,6 +162,7 @@ public sealed class ClusterFilesTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Settings_FromTheManual_AreAppliedUnlessRefusedOnPurpose()
     {
         SkipWithout(SettingsSet);

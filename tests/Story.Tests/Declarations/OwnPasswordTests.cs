@@ -16,6 +16,7 @@ public sealed class OwnPasswordTests : LabScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Password_ThatAPersonChanged_OutlivesDeploysAndARestore(bool isDeclared)
     {
         using var logins = await LabLogins.OfAsync(Lab);
@@ -40,6 +41,7 @@ public sealed class OwnPasswordTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Password_ThatWasRotatedAway_DoesNotComeBackWithARestore()
     {
         using var logins = await LabLogins.OfAsync(Lab);

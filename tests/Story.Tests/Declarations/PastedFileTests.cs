@@ -36,6 +36,7 @@ public sealed class PastedFileTests : LabScenario
     [InlineData("cluster/roles/ops.yml", "elasticsearch: {cluster: [monitor]}", "role ops")]
     [InlineData(Policy, $"{Schedule}\nretention: {{expire_after: 30d}}", "would set a retention in the new snapshot policy own")]
     [InlineData("cluster/component-templates/a.yml", "template: {lifecycle: {data_retention: 7d}}", "would set a retention in the new")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task File_ThatCanWork_PassesThePlan(string file, string text, string said)
     {
         Lab.Copy.Write(file, text);

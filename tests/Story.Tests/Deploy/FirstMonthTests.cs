@@ -25,6 +25,7 @@ public sealed class FirstMonthTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Settings_OfAnotherProfile_RestartOnlyThatOne()
     {
         Lab.Copy.Write(Images + OfStaging, "no.such.setting: 1");
@@ -44,6 +45,7 @@ public sealed class FirstMonthTests : LabScenario
     [InlineData("Deploy")]
     [InlineData("Deploy --dry-run")]
     [InlineData("ProvisionInfra")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task WarmGroup_BesideTheRoleData_IsWarnedOfBeforeTheFirstStage(string command)
     {
         Lab.Set("NodeGroups", """{"data":{},"warm":{"Roles":"data_warm","Count":2}}""");
@@ -89,6 +91,7 @@ public sealed class FirstMonthTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_StoredTwice_RestartsOnceAndIsShownNowhere()
     {
         Lab.Copy.Write("secret.txt", Secret);
@@ -162,6 +165,7 @@ public sealed class FirstMonthTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Kibana_WithMoreMemory_GetsATaskThatFargateTakes()
     {
         Lab.Set("Kibana", "true");

@@ -21,7 +21,7 @@ public sealed class PlanAgreementTests
     public static IEnumerable<TheoryDataRow<string>> Days =>
         from day in BadDay.All
         where day is { NeedsProcess: null, IsLong: false }
-        select new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, Sampled.Contains(day.Name) ? Tier.Test : Tier.Ci);
+        select new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, Sampled.Contains(day.Name) ? Tier.EveryCommit : Tier.Ci);
 
     public static TheoryData<string> Outages => [.. Outage.All.Select(outage => outage.Name)];
 

@@ -21,6 +21,7 @@ public sealed class RunbookTests : LabScenario
     private const string Folder = "docs/runbooks/";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Zone_WithoutCapacityAndThenGone_EachCommandOfThePageDoesItsPart()
     {
         var page = new Page(Folder + "zone-lost.md");
@@ -119,6 +120,7 @@ public sealed class RunbookTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DiskFull_FailsItsCheckUntilTheRunningSlotHasALargerVolume()
     {
         var page = new Page(Folder + "disk-full.md");

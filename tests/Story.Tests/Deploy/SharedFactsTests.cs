@@ -13,6 +13,7 @@ public sealed class SharedFactsTests : LabScenario
 
     [Fact]
     [FromNothing(slotsPerZone: 2)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Commands_OnAnUnchangedCluster_RepeatNoRequest()
     {
         await Lab.MustAsync("Deploy");

@@ -6,9 +6,9 @@ namespace Quorum.Stories.Deploy;
 [FromNothing]
 public sealed class TaskPageTests : LabScenario
 {
-    /// <summary>For each commit, the Test tier runs a third of the pages.</summary>
+    /// <summary>CI runs at least a third of the pages for each commit.</summary>
     public static IEnumerable<TheoryDataRow<string>> Pages => TaskPage.Names.Select(
-        (name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, row, 3, Tier.Ci)));
+        (name, row) => new TheoryDataRow<string>(name).WithTrait(Tier.Name, Tier.InTurn(Tier.EveryCommit, row, 3, Tier.Ci)));
 
     [Theory]
     [MemberData(nameof(Pages))]

@@ -18,6 +18,7 @@ public sealed class RemainsTests : LabScenario
     [InlineData($"{Destroy} --delete-data snapshot-bucket", "es-c1-data: ")]
     [InlineData($"{Destroy} --delete-data {Volumes}", "snapshot-bucket.*: about 0.023 USD")]
     [InlineData($"{Everything} --dry-run", "would remain")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileDataIsKept_NamesWhatRemainsAndNoCommandThatDeletes(string command, string named)
     {
         var said = (await Lab.MustAsync(command)).Output;
@@ -41,6 +42,7 @@ public sealed class RemainsTests : LabScenario
     [Theory]
     [InlineData("ecr", "the images could not be read", true)]
     [InlineData("ec2", "the volumes could not be read", false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_WhileAServiceIsDown_SucceedsAndAssumesThatUnreadVolumesKeepData(string service, string named, bool deletes)
     {
         await Lab.MustAsync(Everything);
@@ -53,6 +55,7 @@ public sealed class RemainsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_OfAllData_NamesTheRestAndSparesTheBackupsOfALongerName()
     {
         Lab.AddProfile("second", ("ClusterName", $"{Lab.ClusterName}-2"));

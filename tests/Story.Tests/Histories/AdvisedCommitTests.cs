@@ -13,6 +13,7 @@ public sealed class AdvisedCommitTests : LabScenario
     private Crew Crew => new(Lab);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task NewVolume_AfterAZoneExchangeThatWasCommittedLater_KeepsTheNewZone()
     {
         Lab.PutOption("zoneLetters", "a,b,d");
@@ -35,6 +36,7 @@ public sealed class AdvisedCommitTests : LabScenario
     [Theory]
     [InlineData("1.2.9")]
     [InlineData(null)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterANewReleaseHasProvisioned_NeverSwitchesToTheOlderOne(string? release)
     {
         Crew.Rewrite(text => DeployedBy(release, text));
@@ -47,6 +49,7 @@ public sealed class AdvisedCommitTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterUncommittedEditsWereProvisioned_KeepsTheStack()
     {
         Lab.Set("VolumeSize", "200");
@@ -58,6 +61,7 @@ public sealed class AdvisedCommitTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterTheDeployedEditsWereCommitted_SwitchesToThatCommit()
     {
         Lab.ConfigureRecovery("70mb");
@@ -80,6 +84,7 @@ public sealed class AdvisedCommitTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_ToExchangeAZoneWhileTheStackIsAhead_DoesNotSkipTheStack()
     {
         await Crew.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
@@ -95,6 +100,7 @@ public sealed class AdvisedCommitTests : LabScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterAFailedRollThatChangedTheStackOrALogin_BeginsWithADryRun(bool changesTheStack)
     {
         Lab.BreakConfiguration();
@@ -109,6 +115,7 @@ public sealed class AdvisedCommitTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_AfterAnInterruptedDeploymentOfEdits_StaysInTheCheckoutThatHasThem()
     {
         Lab.ConfigureRecovery("70mb");

@@ -19,6 +19,7 @@ public sealed class CancelPropertyTests
         RequireAsync(situation, histories => histories);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Sample_OfThisSeed_StopsReportsAndLetsTheNextOneFinish()
     {
         var chance = new SeededRandom(SampleSeed.Value);

@@ -13,6 +13,7 @@ public sealed class EarlyLoginTests : LabScenario
     private Crew Crew => new(Lab);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_CancelledWhileASlotHasNoInstance_HasExchangedTheLoginsAndNothingElse()
     {
         using var logins = await LabLogins.OfAsync(Lab);
@@ -36,6 +37,7 @@ public sealed class EarlyLoginTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_AfterAFailedRollHasRemovedALogin_DoesNotGiveItBack()
     {
         var old = Crew.Head;
@@ -50,6 +52,7 @@ public sealed class EarlyLoginTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfALoginThatTheOldNodesRefuse_WarnsAndRollsAndKeepsThePreviousLogin()
     {
         using var logins = await LabLogins.OfAsync(Lab);

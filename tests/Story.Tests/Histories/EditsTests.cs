@@ -10,6 +10,7 @@ public sealed class EditsTests
         Assert.True(!Edits.Uncovered.Any(), $"Edits.cs needs a sample for {string.Join(", ", Edits.Uncovered)}");
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Edit_OfTheStart_ChangesAFileAndIsGoodInput()
     {
         await using var lab = await Lab.OpenAsync(Edits.Start with { Steps = [] });

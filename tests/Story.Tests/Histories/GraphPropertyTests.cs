@@ -10,6 +10,7 @@ public sealed class GraphPropertyTests
     public static TheoryData<int> Graphs => [.. Enumerable.Range(1, 24)];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Team_InAShortGraph_LosesNothingAndIsNotBlockedNeedlessly() => RunAsync(graph: 0, MovesInASample);
 
     [Theory]

@@ -12,6 +12,7 @@ public sealed class HeadlineTests : LabScenario
     private string Headline => Lab.LastReport().Headline;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Smoke_ThatFindsDrift_ReportsItAtTheDeployedCommit()
     {
         Lab.Copy.Write("cluster/ingest/tidy.json", """{"processors":[]}""");

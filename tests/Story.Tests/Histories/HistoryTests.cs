@@ -17,6 +17,7 @@ public sealed class HistoryTests : LabScenario
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Change_InThePlanTheReportAndTheHistory_HasTheSameWords()
     {
         const string change = "SlotInstanceType m6i.large → r6i.xlarge";
@@ -55,6 +56,7 @@ public sealed class HistoryTests : LabScenario
     [Theory]
     [InlineData(RecordName.History)]
     [InlineData(RecordName.Deployed)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Record_ThatIsDamaged_IsNamedAndStillProtectsAHotfix(string record)
     {
         Lab.Git("switch", "--create", "hotfix");
@@ -75,6 +77,7 @@ public sealed class HistoryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Record_OfSixtySlotsAndAThousandFiles_KeepsTwentyDeploymentsAndSurvivesAKillAtEachWrite()
     {
         foreach (var number in Enumerable.Range(1, 1000)) WriteList(number, "first");

@@ -10,6 +10,7 @@ public sealed class HotfixTests : LabScenario
     private Crew Crew => new(Lab);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_AfterAHotfix_IsRefusedForEachChangeUntilItIsConfirmed()
     {
         await DeployAHotfixAsync(() =>
@@ -51,6 +52,7 @@ public sealed class HotfixTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_AfterTheHotfixWasSquashed_MayChangeItsSetting()
     {
         await DeployAHotfixAsync(LengthenTheQueue);
@@ -62,6 +64,7 @@ public sealed class HotfixTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_ThatIsRefused_StillRenewsCertificatesAndAppliesItsOwnLogins()
     {
         await DeployAHotfixAsync(() =>
@@ -86,6 +89,7 @@ public sealed class HotfixTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Push_AfterAHotfixThatUpgraded_StillAppliesItsOwnLogins()
     {
         await DeployAHotfixAsync(() => Lab.Set("ElasticsearchVersion", "8.17.3"));
@@ -96,6 +100,7 @@ public sealed class HotfixTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_OnlyIfAPersonChoseIt_UndoesNewerSettingsAndNamesThem()
     {
         const string preview = "Deploy --dry-run", bot = "github-actions[bot]", given = """{"commit":"89abcdef"}""";
@@ -114,6 +119,7 @@ public sealed class HotfixTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Squash_AfterAnotherChangeOnMain_IsNotSaidToGoBack()
     {
         await DeployAHotfixAsync(() => Crew.Retain(days: 365));

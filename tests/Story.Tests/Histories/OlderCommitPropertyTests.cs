@@ -34,10 +34,12 @@ public sealed class OlderCommitPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Deploy_InASampleOfHistories_RemovesNothingWithoutConsent() =>
         Team.RunAsync<Origin>(Property, Team.Histories, 1, CheckAsync);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() => Team.RunAsync<Origin>(Property, Raised, 1, CheckAsync);
 
     [Fact]

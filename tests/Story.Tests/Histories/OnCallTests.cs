@@ -20,6 +20,7 @@ public sealed class OnCallTests : LabScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Hotfix_ThenAPush_StaysUntilMainHasItAndIsThenMainsToRemove(bool isCommitted)
     {
         if (isCommitted) Lab.Git("switch", "--create", "hotfix");
@@ -50,6 +51,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_WhenNoCommitHasTheDeployedFiles_IsADryRunAndThenTheFix()
     {
         Lab.Git("switch", "--create", "hotfix");
@@ -71,6 +73,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ProvisionInfra_WhileAnUpgradeWaitsOnMain_LeavesAdviceThatKeepsTheVersionAndTheDisks()
     {
         var deployed = Crew.Head;
@@ -89,6 +92,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ThenPushesAndARenewal_StaysInEffectUntilOverridden()
     {
         var good = await DigestAsync();
@@ -114,6 +118,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_KilledBeforeItsFirstRestart_IsShownAsUnfinished()
     {
         await KillARollbackAsync();
@@ -125,6 +130,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_AfterAKilledRollback_NamesTheRestartsThatFinishIt()
     {
         var good = await DigestAsync();
@@ -143,6 +149,7 @@ public sealed class OnCallTests : LabScenario
     [Theory]
     [InlineData(null)]
     [InlineData("rejoined and recovered")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Renewal_AfterARollback_ReachesEveryNode(string? interruptAt)
     {
         var good = await DigestAsync();
@@ -180,6 +187,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfAnotherVersionOnKeptVolumes_IsRefusedAsOnARunningCluster()
     {
         await Lab.MustAsync($"Destroy {Confirm}");
@@ -195,6 +203,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OlderCommit_WhileTheFolderCannotBeCompared_TakesNothingThatItHasNotListed()
     {
         var old = Crew.Head;
@@ -238,6 +247,7 @@ public sealed class OnCallTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_AfterAPreviousReleaseHasDeployed_NamesWhatThatReverted()
     {
         // Simulate an earlier release: its stack lacks an alarm and the release output, and it records the commit in an older format.

@@ -20,6 +20,7 @@ public sealed class PlanPropertyTests
     [Theory]
     [InlineData("revert ignoreTags")]
     [InlineData("backupBucket")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_OfAnOptionWithAHiddenEffect_IsTheDeployment(string option)
     {
         await using var lab = await Lab.OpenAsync(Edits.Start);

@@ -30,6 +30,7 @@ public sealed partial class ReadOnlyPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task ReadOnlyCommands_InASampleOfHistories_ExpectWhatWasDeployed() => Team.RunAsync<Trouble>(Property, Histories, 1, RunAsync);
 
     [Fact]
@@ -70,6 +71,7 @@ public sealed partial class ReadOnlyPropertyTests
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
     {
         await using var lab = await Lab.OpenAsync(Team.Start);

@@ -50,6 +50,7 @@ public sealed class RemovalGuardTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Definitions_FromAnOlderCommit_AreRefusedWhenSomethingIsRemovedOrNothingCanBeRead()
     {
         var older = Lab.Commit("Begin");

@@ -16,6 +16,7 @@ public sealed class RollbackTests : LabScenario
     private Crew Crew => new(Lab);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Comment_AfterARollback_LeavesTheNodesAlone()
     {
         await DeployAsync(Break);
@@ -29,6 +30,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task NewChange_BesideAllRejectedOnes_IsRefusedUntilItIsAllowed()
     {
         await DeployAsync(Break);
@@ -54,6 +56,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LoadBalancer_WhoseHealthCheckTheRolledBackNodesLack_IsRefused()
     {
         await DeployAsync(Break);
@@ -68,6 +71,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAHeap_LimitsThePreviousOneToThePresentInstance()
     {
         await DeployAsync(() => Lab.Set("NodeGroups", """{"data":{"InstanceType":"r6i.xlarge","Heap":"12g"}}"""));
@@ -82,6 +86,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfOneRejectedChange_EndsTheRollbackAndWarnsOfTheOther()
     {
         await DeployAsync((Action)Break + LengthenTheQueue);
@@ -94,6 +99,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Hotfix_FromBeforeTheRejectedCommit_DoesNotEndTheRollback()
     {
         var good = Crew.Head;
@@ -115,6 +121,7 @@ public sealed class RollbackTests : LabScenario
     [InlineData("RefreshInstances --slot-to-refresh es-b1", 0)]
     [InlineData("Deploy", 300)]
     [InlineData("Deploy --slots-per-zone 2", 0)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAnotherRoll_RevertsTheDeploymentAndNoMore(string command, int days)
     {
         await DeployAsync(LengthenTheQueue);
@@ -133,6 +140,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAMoveToSmallerInstances_FitsTheirMemory()
     {
         await DeployAsync(() => Lab.Set("SlotInstanceType", "r6i.xlarge"));
@@ -146,6 +154,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAWrongSecret_RestartsNothingAndPrintsHowToCopyThePreviousValue()
     {
         await StoreAsync("the-right-value");
@@ -169,6 +178,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_StoredAfterARollback_ReachesTheNodes()
     {
         var good = await DigestAsync();
@@ -187,6 +197,7 @@ public sealed class RollbackTests : LabScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_ThatTheRejectedDeploymentAdded_StaysOffTheNodesUntilItIsStoredAgain(bool changesTheImage)
     {
         var good = await DigestAsync();
@@ -209,6 +220,7 @@ public sealed class RollbackTests : LabScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfTheLastRelease_OutlastsTheUpdate(bool hasCommits)
     {
         await StoreAsync("the-wrong-value");
@@ -228,6 +240,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAFixThatNoRuleLetThrough_RevertsWhatTheNodesRun()
     {
         var good = await DigestAsync();
@@ -243,6 +256,7 @@ public sealed class RollbackTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfADeploymentBeforeARotation_IsRefusedAndOfOneAfterItIsNot()
     {
         await DeployAsync(LengthenTheQueue);

@@ -27,6 +27,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_WhileARollbackIsInEffect_ReachesTheNodesAndKeepsTheRollback(bool isDeleted)
     {
         var good = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
@@ -47,6 +48,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_UntilADeploymentSucceeds_KeepsTheParameter()
     {
         await Lab.MustAsync(Remove);
@@ -103,6 +105,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ToARevisionWithADeletedSetting_DropsTheSetting()
     {
         var good = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
@@ -129,6 +132,7 @@ public sealed class SecureSettingRemovalTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_ThatCannotRollBackForAMissingParameter_DoesNotAdviseAWipe()
     {
         DeleteByHand();

@@ -23,6 +23,7 @@ public sealed class InterruptionTests
         InterruptionProperty.RequireAsync(Situations.Named(situation), Chosen);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_EndsAsWithoutTheInterruption()
     {
         var chance = new SeededRandom(SampleSeed.Value);

@@ -139,6 +139,7 @@ public sealed class KibanaTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Kibana_AddedByTheDeployRole_WaitsForAnAdministratorAndThenDeploys()
     {
         var without = Lab.Settings.WithInfraOptions("gitHubRepository=octo-org@1234/octo-repo@5678");

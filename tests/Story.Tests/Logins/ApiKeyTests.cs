@@ -238,6 +238,7 @@ public sealed class ApiKeyTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_ThatALoginCreatedItself_IsRevokedWithTheLogin()
     {
         const string application = "Application --application-name mail", keyMaker = """{"cluster":["manage_own_api_key"]}""";

@@ -24,7 +24,7 @@ public sealed class LoginPropertyTests(ITestOutputHelper output) : LabScenario
     private enum Kind { Password, Key, OwnKey }
 
     public static IEnumerable<TheoryDataRow<int>> Seeds => Enumerable.Range(1, SeedCount).Select(seed =>
-        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, seed - 1, SeedCount)));
+        new TheoryDataRow<int>(seed).WithTrait(Tier.Name, Tier.InTurn(Tier.EveryCommit, seed - 1, SeedCount)));
 
     [Theory]
     [MemberData(nameof(Seeds))]

@@ -19,6 +19,7 @@ public sealed class RescueTests : LabScenario
     private const string Security = ".security-7";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Volume_LostWithAShardAndTheSecurityIndex_IsRepairedAndNoSurvivingDocumentIsLost()
     {
         // Use a plain client, because Quorum's own client would fall back to the rescue login.

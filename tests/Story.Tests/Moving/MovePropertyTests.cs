@@ -10,7 +10,7 @@ public sealed class MovePropertyTests(ITestOutputHelper output) : LabScenario
     private const int Batches = 30, SeedsPerBatch = 10;
 
     public static IEnumerable<TheoryDataRow<int>> FirstSeeds => Enumerable.Range(0, Batches).Select(batch =>
-        new TheoryDataRow<int>(batch * SeedsPerBatch).WithTrait(Tier.Name, Tier.InTurn(Tier.Test, batch, Batches)));
+        new TheoryDataRow<int>(batch * SeedsPerBatch).WithTrait(Tier.Name, Tier.InTurn(Tier.EveryCommit, batch, Batches)));
 
     [Theory]
     [MemberData(nameof(FirstSeeds))]

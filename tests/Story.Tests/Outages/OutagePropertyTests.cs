@@ -43,6 +43,7 @@ public sealed class OutagePropertyTests
         CheckAsync(Outage.Named(outage), ofAZone, lasts, inARoll);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Sample_OfThisSeed_IsNamedAndEndsInThreeCompleteZones()
     {
         var chance = new SeededRandom(SampleSeed.Value);

@@ -43,6 +43,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Theory]
     [InlineData("es-a1")]
     [InlineData("es-a1 es-b1 es-c1")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_JustAfterTasksCouldNotStart_SucceedsAtTheFirstAttempt(string names)
     {
         await Lab.FillAsync("kept", documents: 20, replicas: 1);
@@ -64,6 +65,7 @@ public sealed class OutageRecoveryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restart_OfOneSlotAndOfAll_RestartsEachOnceAndIsNotUndone()
     {
         var before = await Lab.TasksAsync();
@@ -96,6 +98,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Theory]
     [InlineData("m6i.xlarge", "m6i.2xlarge")]
     [InlineData("m6i.2xlarge", "m6i.xlarge")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_OfAnotherInstanceType_RestartsEachSlotOnce(string first, string second)
     {
         await Lab.MustAsync($"Deploy --slot-instance-type {first}");
@@ -179,6 +182,7 @@ public sealed class OutageRecoveryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Zone_ExchangedWhileItWorks_IsDrainedAndDeletedOnlyWhenItsVolumeIsNamed()
     {
         Lab.PutOption("zoneLetters", "a,b,d");
@@ -201,6 +205,7 @@ public sealed class OutageRecoveryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_HeldUpByASlot_AppliesWhatTheNodesTakeAndReportsWhatWaits()
     {
         new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);

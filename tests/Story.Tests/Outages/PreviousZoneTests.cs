@@ -23,6 +23,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     [Theory]
     [InlineData("yes")]
     [InlineData("no")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_WhenThePreviousZoneIsDeleted_LosesItsSubnetInPlace(string refresh)
     {
         Set("refresh", refresh);
@@ -40,6 +41,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_WithAnEndpoint_KeepsTheSubnetUntilTheEndpointIsGone()
     {
         Set("endpointPrincipals", Principal);
@@ -61,6 +63,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WhoseRoleMayNotReadTheBalancer_SaysThatTheSubnetIsNotChecked()
     {
         await ExchangeAsync();
@@ -72,6 +75,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Balancer_BehindAServiceThatTheStackLacks_KeepsTheSubnetWhenAwsRefuses()
     {
         await ExchangeAsync();
@@ -87,6 +91,7 @@ public sealed class PreviousZoneTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deletion_ThatFailsAfterTheBalancerHasLeft_IsFinishedByTheNextRun()
     {
         await ExchangeAsync();

@@ -10,6 +10,7 @@ public sealed class IndexNeedsTests : LabScenario
     [InlineData("/_ilm/policy/own", """{"policy":{"phases":{}}}""", """{"lifecycle.name":"own"}""", "the lifecycle policy own")]
     [InlineData("/_synonyms/own", """{"synonyms_set":[{"synonyms":"a, b"}]}""", Synonyms, "the synonym set own")]
     [InlineData("/_index_template/own", Template, null, "a matching index template")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_WithoutADefinition_WarnsUntilItIsBack(string path, string body, string? settings, string missing)
     {
         var events = settings is null ? "/_data_stream/events" : "/events";

@@ -35,6 +35,7 @@ public sealed class BusyClusterTests : LabScenario
     private (int Roll, int Rollback) SnapshotSeconds => Lab.IsReal ? (90, 900) : (20, 20);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RollAndRollback_WhileACopyMovesAndASnapshotRuns_FinishAndLeaveACompleteSnapshot()
     {
         var (before, good) = (await Lab.TasksAsync(), File.ReadAllText(Lab.ConfigPath));
@@ -67,6 +68,7 @@ public sealed class BusyClusterTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Upgrade_WhoseSnapshotTakesHoursAndIsInterrupted_ShowsItsBytesAndTakesItOnce()
     {
         Lab.Begin(TimeSpan.FromHours(4));
@@ -82,6 +84,7 @@ public sealed class BusyClusterTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Upgrade_ResumedDaysAfterItsFirstRestart_KeepsItsFirstSnapshot()
     {
         Lab.Set("ElasticsearchVersion", NextVersion);

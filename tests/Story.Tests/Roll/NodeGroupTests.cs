@@ -8,6 +8,7 @@ public sealed class NodeGroupTests : LabScenario
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Groups_DeployedThenGivenASlotAndLargerVolumes_RestartNobody()
     {
         await DeployAsync(hot: 2, size: 500);

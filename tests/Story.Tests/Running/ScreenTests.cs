@@ -7,6 +7,7 @@ public sealed class ScreenTests : LabScenario
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task FirstDeploy_InATerminal_LeavesTheResourceTypesToTheReport()
     {
         var screen = await ScreenOfAsync("Deploy");
@@ -37,6 +38,7 @@ public sealed class ScreenTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithoutChanges_KeepsTheWarningsOfItsSections()
     {
         Lab.Copy.Write("images/elasticsearch/config/elasticsearch.prod.yml", "indices.queries.cache.size: 12%\n");

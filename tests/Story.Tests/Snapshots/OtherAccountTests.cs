@@ -31,6 +31,7 @@ public sealed class OtherAccountTests : LabScenario
     [InlineData("the key's policy")]
     [InlineData("region")]
     [InlineData("canned_acl")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Backup_ThatLacks_IsRefusedUnlessItLacksNothing(string lacking)
     {
         var bucket = lacking switch

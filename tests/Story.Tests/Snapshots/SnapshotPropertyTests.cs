@@ -29,6 +29,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     internal override Shape Shape => BackedUp.Shape;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Snapshots_OfADayWithARoll_AreNeverLate() => RunAsync(days: 1, daysBetweenRolls: 1);
 
     [Fact]

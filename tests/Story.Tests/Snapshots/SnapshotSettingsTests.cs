@@ -12,6 +12,7 @@ public sealed class SnapshotSettingsTests : LabScenario
     internal override Shape Shape => Shape.Settled;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Interval_OfThePage_AppliesAtOnceAndItsSnapshotsExpireAfterARevert()
     {
         var page = new Page("docs/snapshots.md");
@@ -41,6 +42,7 @@ public sealed class SnapshotSettingsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Backup_OfThePage_IsProvedAndLeavesItsFilesWhenItIsGivenUp()
     {
         var page = new Page("docs/backups.md");
@@ -62,6 +64,7 @@ public sealed class SnapshotSettingsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Policies_OfEveryInterval_AreTakenByANodeAndRunThatOften()
     {
         var client = await Lab.ClientAsync();

@@ -16,6 +16,7 @@ public sealed class StagingRefreshTests : LabScenario
     internal override Shape Shape => Shape.Settled.With(("InfraOptions", Options), ("SlotsPerZone", "2"), ("ClusterName", "quorum-prod"));
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Staging_ByTheOneCommand_GetsProdsDataAgainAndAgain()
     {
         var page = new Page("docs/refresh-staging.md");
@@ -69,6 +70,7 @@ public sealed class StagingRefreshTests : LabScenario
     [Theory]
     [InlineData("partial-archive")]
     [InlineData("restored-archive")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SearchableSnapshot_OfAnotherCluster_StopsThePlan(string mounted)
     {
         await Lab.CreateIndexAsync(mounted);

@@ -25,6 +25,7 @@ public sealed class SynonymReloadTests : LabScenario
     [InlineData("StartSlots")]
     [InlineData("RenewCertificates")]
     [InlineData("Deploy")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Command_AfterWhichCopiesMayLackTheSynonyms_ReloadsThemAndClearsTheCache(string command)
     {
         if (command == "RestoreData") await Lab.SendAsync("DELETE", "/books,products");

@@ -54,6 +54,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SecondVolume_WhileOursIsAttached_IsNamedAndStopsOnlyThatSlotsNewInstance()
     {
         var second = new VolumeByHand(Lab, "es-a1").Copy();
@@ -152,6 +153,7 @@ public sealed class ChangedAccountTests : CompanyScenario
     [Theory]
     [InlineData("0.0.0.0/0", 9200, 9300, "sg-slots allows traffic from 0.0.0.0/0 on ports 9200 to 9300")]
     [InlineData("10.9.0.0/16", 9300, 9300, "sg-slots allows traffic from 10.9.0.0/16 on port 9300")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rule_ThatEndangersTheCluster_StaysAndIsReportedByEveryCheck(string source, int from, int to, string danger)
     {
         AddRule("harmless", "10.9.0.0/16", 9200, 9200);
@@ -204,6 +206,7 @@ public sealed class ChangedAccountTests : CompanyScenario
 
     [Fact]
     [FromNothing]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_InAnAccountThatMayNotCreateBalancers_AdvisesASupportCase()
     {
         Set("loadBalancer", "true");

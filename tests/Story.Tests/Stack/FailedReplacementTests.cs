@@ -27,6 +27,7 @@ public sealed class FailedReplacementTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_AfterTheNewVolumesWereDeleted_KeepsTheOldOnesForTheNextDeployment()
     {
         var old = await FailToReplaceAsync();

@@ -9,6 +9,7 @@ namespace Quorum.Stories.Stack;
 public sealed class ReleasedRepairTests : CompanyScenario
 {
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_ThatARefreshSavedAsOurs_StaysWhileTheTeamsPreviousTagIsRemoved()
     {
         await Lab.MustAsync("ProvisionInfra");
@@ -26,6 +27,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Key_ThatARefreshDroppedFromTheState_IsAdoptedOnceItIsRescued()
     {
         Set("kmsKey", "own");
@@ -43,6 +45,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Volume_ThatWasAdoptedAndStayedMarkedForDeletion_Stays()
     {
         await Lab.MustAsync("ProvisionInfra");
@@ -61,6 +64,7 @@ public sealed class ReleasedRepairTests : CompanyScenario
     [Theory]
     [InlineData("ProvisionInfra")]
     [InlineData(StackChange.Destroy)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Role_ThatExistsButStayedPendingReplacement_IsAdopted(string command)
     {
         await Lab.MustAsync("ProvisionInfra");

@@ -33,6 +33,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task FallbackTypes_AddedAndRemoved_ReplaceNoInstance()
     {
         foreach (var types in (string?[])["m6a.large", null])
@@ -44,6 +45,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Plan_WithFallbackTypes_BreaksNoPolicyAndHasTheSamePrices()
     {
         var before = (await Lab.MustAsync("Plan")).Output;
@@ -62,6 +64,7 @@ public sealed class SpotTests : CompanyScenario
     [Theory]
     [InlineData("m6a.large")]
     [InlineData(null)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Slots_OnSpot_AreNamedAndMovedOnlyByTheRoll(string? types)
     {
         await MoveToSpotAsync(Lab);
@@ -86,6 +89,7 @@ public sealed class SpotTests : CompanyScenario
     [InlineData(Switch, "Deploy")]
     [InlineData(Switch, "StartSlots")]
     [InlineData(Terminate, "Deploy")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Roll_KilledAfterAGroupWasSwitched_NeverStartsTheSlotOnItsSpotInstance(string lastCall, string next)
     {
         await MoveToSpotAsync(Lab);
@@ -103,6 +107,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WhileARollbackIsInEffect_LeavesSpotAndKeepsTheRevisions()
     {
         Lab.ConfigureRecovery("70mb");
@@ -119,6 +124,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfADeploymentThatAlsoLeftSpot_RevertsTheChange()
     {
         await MoveToSpotAsync(Lab);
@@ -133,6 +139,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAKilledMoveOffSpot_RevertsTheDeploymentOfTheLastRelease()
     {
         var revisions = Lab.Revisions(await Lab.TasksAsync());
@@ -150,6 +157,7 @@ public sealed class SpotTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_WhileAutoScalingStillMovesTheSlotsToSpot_LeavesNoSpotInstanceOrGroup()
     {
         // The group of es-c1 finds no capacity and keeps its On-Demand instance. The other groups are already launching Spot instances.

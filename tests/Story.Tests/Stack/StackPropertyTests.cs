@@ -22,6 +22,7 @@ public sealed class StackPropertyTests
     public Task Change_BrokenAtEachResource_IsFinishedByThePrintedCommand(string change) => RunAsync(change, int.MaxValue);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Change_BrokenAtSomeResources_IsFinishedByThePrintedCommand() =>
         RunAsync(StackChange.All[SampleSeed.Value % (ulong)StackChange.All.Length].Name, PointsInASample);
 
@@ -32,6 +33,7 @@ public sealed class StackPropertyTests
     public Task Change_WithTwoFaults_IsFinishedAndLeavesOthersAlone(string change) => RunPairsAsync(change, PairsOfEachKind);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task FirstRun_WithTwoFaults_IsFinishedAndLeavesOthersAlone() => RunPairsAsync("first-run", ofEachKind: 1);
 
     [Theory]
@@ -42,6 +44,7 @@ public sealed class StackPropertyTests
     public Task Resource_DeletedByHand_IsReportedAndRecreated(string change) => DeleteAsync(change, int.MaxValue);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task SomeResources_DeletedByHand_AreReportedAndRecreated() => DeleteAsync("first-run", PointsInASample);
 
     [Theory]
@@ -52,6 +55,7 @@ public sealed class StackPropertyTests
     public Task Change_WithEachTypeDeniedForGood_CanBeTakenBack(string change) => DenyAsync(change, int.MaxValue);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Options_WithATypeDeniedForGood_CanBeTakenBack() => DenyAsync("options-reverted", most: 1);
 
     [Fact]
@@ -64,6 +68,7 @@ public sealed class StackPropertyTests
     public Task Replacement_OfVolumesBrokenAtEachCall_CanBeTakenBack() => ReplaceVolumesAsync(int.MaxValue);
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Replacement_OfVolumesBrokenAtOneCall_CanBeTakenBack() => ReplaceVolumesAsync(most: 1);
 
     [Fact]

@@ -26,6 +26,7 @@ public sealed class TargetGroupTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Slots_ThatLeaveTheBalancer_AreDetachedOnceTheirSuccessorsRun()
     {
         await ProvisionAsync(loadBalancer: "true");
@@ -40,6 +41,7 @@ public sealed class TargetGroupTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TargetGroup_ThatAnOlderReleaseDeletedAndLeftAttached_IsDetachedAndTheSlotReturns()
     {
         await ProvisionAsync(loadBalancer: "false");

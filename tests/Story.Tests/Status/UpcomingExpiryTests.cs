@@ -33,6 +33,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Slot_Selected_GetsOneNewInstanceEvenIfTheRunIsInterrupted()
     {
         const string command = "RefreshInstances --slot-to-refresh es-a1";

@@ -5,7 +5,7 @@ namespace Quorum.Workshop.Testing;
 /// <summary>A test, or one row of an xunit theory, as listed by the test program.</summary>
 internal sealed record TestCase(string ID, string DisplayName, string Class, Dictionary<string, string[]>? Traits = null)
 {
-    private static readonly string[] Known = [Tiers.Test, Tiers.Ci, Tiers.Scheduled];
+    public static readonly string[] AllTiers = [Tiers.Test, Tiers.EveryCommit, Tiers.Ci, Tiers.Scheduled];
 
     public string Tier => Values(Tiers.Name).FirstOrDefault(Tiers.Test);
 
@@ -21,7 +21,7 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     /// <summary>Whether this test runs the complete interruption property test for one situation.</summary>
     public bool IsInterruptionTest => Values("Law").Contains("Interruptions");
 
-    public bool IsOfEveryCommit => Values(Tiers.EveryCommit) is not [];
+    public bool IsOfEveryCommit => Tier == Tiers.EveryCommit;
 
     /// <summary>
     /// The name of the test's fixture. Tests that share a fixture run in the same process, because the fixture is slow to create.
@@ -35,7 +35,7 @@ internal sealed record TestCase(string ID, string DisplayName, string Class, Dic
     public string? TierProblem => Values(Tiers.Name) switch
     {
         [_, _, ..] several => $"it is in the tiers {string.Join(" and ", several)}",
-        [var unknown] when !Known.Contains(unknown) => $"there is no tier {unknown}",
+        [var unknown] when !AllTiers.Contains(unknown) => $"there is no tier {unknown}",
         _ when Trial is not null && Tier == Tiers.Test => "it needs a Docker engine, which Test does not have",
         _ => null,
     };

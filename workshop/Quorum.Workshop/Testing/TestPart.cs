@@ -12,7 +12,7 @@ internal sealed record TestPart(int Number, int Count)
     public static TestPart Whole { get; } = new(1, 1);
 
     /// <summary>
-    /// Whether this is <c>share</c>, the part that CI runs. It also includes all tests marked for every commit, and at least one test from
+    /// Whether this is <c>share</c>, the part that CI runs. It also includes the whole tier EveryCommit, and at least one other test from
     /// each namespace.
     /// </summary>
     public bool IsAShare { get; private init; }
@@ -34,9 +34,10 @@ internal sealed record TestPart(int Number, int Count)
     public List<T> Of<T>(IReadOnlyList<T> items, Func<T, TestCase> testOf)
     {
         var own = items.Where(item => IsAShare && testOf(item).IsOfEveryCommit).ToHashSet();
+        var divided = items.Except(own).ToList();
 
         // Keep tests that share a fixture in the same part, so that the fixture is created only once.
-        var groups = items.Except(own).GroupBy(item => testOf(item).Fixture)
+        var groups = divided.GroupBy(item => testOf(item).Fixture)
             .Select(group => (group.Key, Items: group, Weight: group.Sum(item => testOf(item).Weight)))
             .OrderByDescending(group => group.Weight)
             .ThenBy(group => group.Key, StringComparer.Ordinal);
@@ -49,7 +50,7 @@ internal sealed record TestPart(int Number, int Count)
             if (lightest + 1 == Number) own.UnionWith(group.Items);
         }
 
-        var untouched = items.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !own.Overlaps(tests));
+        var untouched = divided.GroupBy(item => testOf(item).Namespace).Where(tests => IsAShare && !own.Overlaps(tests));
         foreach (var tests in untouched)
             own.Add(tests.OrderBy(item => testOf(item).DisplayName, StringComparer.Ordinal).MinBy(item => testOf(item).Weight)!);
 

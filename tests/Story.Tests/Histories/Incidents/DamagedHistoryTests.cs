@@ -12,6 +12,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
     [Theory]
     [InlineData(RecordName.Deployed)]
     [InlineData(RecordName.History)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Damage_BeforeAndAfterARollback_NeitherBlocksNorEndsIt(string record)
     {
         Damage(record);
@@ -28,6 +29,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
     [Theory]
     [InlineData(CopyA)]
     [InlineData(CopyB)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Damage_OfOneCopyAfterARestart_DoesNotBlockRollback(string copy)
     {
         await Lab.MustAsync("Restart --slot-to-restart es-a1");
@@ -40,6 +42,7 @@ public sealed class DamagedHistoryTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task List_ThatRelease140HasRewritten_IsRebuiltBeforeAndAfterARollback()
     {
         var bad = Crew.Head[..8];

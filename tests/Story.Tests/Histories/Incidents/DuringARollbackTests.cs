@@ -8,6 +8,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     internal override Shape Shape => RolledBack;
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfAFixThatWasRolledBackToo_DoesNotBringTheFirstValueBack()
     {
         var first = Crew.Head[..8];
@@ -22,6 +23,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Revert_OfAFixThatReachedOnlyOneNode_RollsThatNodeBack()
     {
         await Crew.PushAsync(() => Lab.ConfigureRecovery("60mb"));
@@ -33,6 +35,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Value_RejectedBeforeTheLastGoodDeployment_IsDeployedWithAWarning()
     {
         await DeployAsync(() => Lab.Unconfigure($"{Aspect.Recovery}"));
@@ -45,6 +48,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Removal_OfSlotsThatTheRejectedPushAdded_IsRefusedBeforeTheStackChanges()
     {
         await DeployAsync(() => Lab.ConfigureRecovery("60mb"), () => Lab.Set("SlotsPerZone", "2"));
@@ -61,6 +65,7 @@ public sealed class DuringARollbackTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task SwitchingOn_WithTheRejectedChange_IsRefusedBeforeTheStackChanges()
     {
         await Lab.MustAsync($"Destroy {Confirm}");

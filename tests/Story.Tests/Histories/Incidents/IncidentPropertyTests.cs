@@ -7,6 +7,7 @@ public sealed class IncidentPropertyTests
     public static TheoryData<int> Cases => [.. Enumerable.Range(1, 12)];
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Operator_InOneIncident_IsToldTheTruthAndRestoresTheGoodConfiguration() => RunAsync(number: 0, incidents: 1);
 
     [Theory]

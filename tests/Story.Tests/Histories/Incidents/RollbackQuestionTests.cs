@@ -33,6 +33,7 @@ public sealed class RollbackQuestionTests : IncidentScenario
     [Theory]
     [InlineData("Rollback", false)]
     [InlineData($"Rollback {Confirm}", true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_InAScriptOrConfirmed_WarnsAndContinues(string command, bool isAtATerminal)
     {
         var run = await RunAsync(command, reply: "n", isAtATerminal);
@@ -43,6 +44,7 @@ public sealed class RollbackQuestionTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_ThatWasInterrupted_ResumesWithoutAQuestion()
     {
         await Lab.RunAsync("Rollback", interruptAt: "rejoined and recovered");
@@ -54,6 +56,7 @@ public sealed class RollbackQuestionTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DryRun_AfterALaterDeploymentHasRestoredAnOldValue_ListsThatChange()
     {
         await DeployAsync(() => Crew.Retain(days: 7));

@@ -23,6 +23,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deployment_OfFortyFiles_ListsItsRestartsAndItsNewUser()
     {
         await DeployAsync(AddWordLists, () => Crew.AddUser("ada"));
@@ -59,6 +60,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_KilledInItsRoll_IsPossiblyAppliedUntilTheRetry()
     {
         await Crew.PushAsync(LengthenTheQueue);

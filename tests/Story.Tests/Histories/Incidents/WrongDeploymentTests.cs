@@ -8,6 +8,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     private const string Keystore = "Keystore --keystore-setting xpack.notification.slack.account.ops.secure_url";
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterALaterInstanceType_NamesBothDeploymentsAndTheRevertRestoresTheType()
     {
         var setting = Crew.Head[..8];
@@ -32,6 +33,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoAddedSlots_ReachesTheNewSlots(bool nodesStart)
     {
         var good = File.ReadAllText(Lab.ConfigPath);
@@ -49,6 +51,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoAddedAGroup_KeepsItsHeapAndRoles()
     {
         await DeployAsync(LengthenTheQueue, () => AddGroup(heap: "1g"));
@@ -70,6 +73,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterAnInterruptedAttemptAndItsRetry_UndoesBothAndRejectsBothValues()
     {
         await Crew.PushAsync(() => Lab.ConfigureRecovery("80mb"));
@@ -84,6 +88,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_OfAPushThatAlsoShortenedARetention_SaysThatTheRetentionStays()
     {
         var good = Crew.Head[..8];
@@ -98,6 +103,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Rollback_AfterASecretWasRestored_DoesNotAdviseTheWrongVersion()
     {
         await StoreAsync("the-right-value");
@@ -110,6 +116,7 @@ public sealed class WrongDeploymentTests : IncidentScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Advice_OnMainWhileAHotfixIsDeployed_KeepsTheHotfix()
     {
         Lab.Git("switch", "--create", "hotfix");

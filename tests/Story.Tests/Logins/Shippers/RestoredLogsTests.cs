@@ -18,6 +18,7 @@ public sealed class RestoredLogsTests : LabScenario
     [InlineData("off", """{"data_retention":"30m","enabled":false}""", null, false)]
     [InlineData("by-default", "{}", "default", true)]
     [InlineData("capped", """{"data_retention":"7d"}""", "max", true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_WhoseRetentionWouldDeleteIt_IsKeptAndNamed(string name, string lifecycle, string? ofCluster, bool isDue)
     {
         var logs = new LogSeries(Lab, name);
@@ -36,6 +37,7 @@ public sealed class RestoredLogsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover()
     {
         var logs = new LogSeries(Lab, "aging");
@@ -66,6 +68,7 @@ public sealed class RestoredLogsTests : LabScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_ThatCannotRollOver_IsRepairedOnlyAfterItsShippersAreStopped()
     {
         await new LogSeries(Lab, "events").BeginAsync(shards: 1);
@@ -90,6 +93,7 @@ public sealed class RestoredLogsTests : LabScenario
     [Theory]
     [InlineData("deleted")]
     [InlineData("damaged")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_WithAnArchivedSetting_ComesBackWithoutItAndTakesWrites(string name)
     {
         var logs = new LogSeries(Lab, name, Naming.Plain);

@@ -10,6 +10,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [Theory]
     [InlineData("web-*")]
     [InlineData("web-000001+web-000002")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Name_OfAShrunkenIndex_RestoresItFromTheNewestSnapshot(string names)
     {
         var series = new ManagedSeries(Lab, "web");
@@ -26,6 +27,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task OldWriteIndex_BesideAShrunkenIndex_StillRollsOver()
     {
         var series = new ManagedSeries(Lab, "app");
@@ -60,6 +62,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [InlineData("cpu-1 shrink-a-b_-cpu-1", "shrink-a-b_-cpu-1", "shrink-a-b_-cpu-1")]
     [InlineData("shrink-abcd-cpu-1 shrink-abcd-cpu-12 shrink-abcd-my-cpu-1", "cpu-1", "shrink-abcd-cpu-1")]
     [InlineData("cpu shrink-wrap-cpu", "*", "cpu shrink-wrap-cpu")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Snapshot_WithSimilarNames_GivesTheFormThatWasInUse(string saved, string requested, string restored)
     {
         await SaveAndDeleteAsync(saved.Split(' '));
@@ -72,6 +75,7 @@ public sealed class RenamedIndexTests : LifecycleScenario
     [Theory]
     [InlineData("web-1", "shrink-abcd-web-1")]
     [InlineData("shrink-abcd-web-1", "shrink-wxyz-web-1")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_ThatIsLiveInAnotherForm_IsReplacedOnlyAfterAConfirmationThatNamesIt(string saved, string live)
     {
         await SaveAndDeleteAsync(saved);

@@ -31,6 +31,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ShrunkenIndex_SavedInAMistakenDeletePhase_IsNotShrunkOrDeletedAgain(bool isStream)
     {
         var series = new ManagedSeries(Lab, isStream ? "traces" : "spans", isStream);
@@ -88,6 +89,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Theory]
     [InlineData("")]
     [InlineData("copy-")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_RestoredWithoutItsPolicy_SurvivesALaterPolicy(string prefix)
     {
         await Ilm.ExpireAsync("brief", "bills");
@@ -99,6 +101,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Status_OfAnIndexThatLostOnlyItsPolicySetting_WarnsUntilItsAdviceIsFollowed()
     {
         await Ilm.PausePollsAsync();
@@ -118,6 +121,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()
     {
         await Ilm.ExpireAsync("lost", "orders");
@@ -150,6 +154,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Index_WithAnOriginationDate_IsJudgedByThatDate()
     {
         await Ilm.PollOftenAsync();
@@ -190,6 +195,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RedIndex_RepairedFromBeforeItsRollover_KeepsItsDateOfDeletion(int shards)
     {
         var series = new ManagedSeries(Lab, $"clicks{shards}") { Shards = shards };
@@ -210,6 +216,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task MovedIndices_SavedInADeletePhaseOrShrunken_AllArriveAndStay()
     {
         var series = new ManagedSeries(Lab, "visits");
@@ -234,6 +241,7 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Copy_OfAMoveThatIsGivenUp_SurvivesALaterPolicy()
     {
         await Ilm.ExpireAsync("brief", "carts");

@@ -9,6 +9,7 @@ public sealed class UnfinishedRestoreTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Restore_KilledAfterEachChange_IsNamedByStatusAndFinished(bool hasSkip)
     {
         await using var lab = await Lab.OpenAsync(hasSkip ? LifecycleScenario.WithSkip : Shape.Deployed);
@@ -106,6 +107,7 @@ public sealed class UnfinishedRestoreTests
     [Theory]
     [InlineData("365d", "1s", null)]
     [InlineData("0ms", "365d", "kept")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task FullRestore_WithAnotherRetentionInTheFolder_JudgesByTheFolder(string saved, string declared, string? policy)
     {
         await using var lab = await Lab.OpenAsync(Shape.Deployed);

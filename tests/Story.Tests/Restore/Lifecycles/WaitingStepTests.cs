@@ -39,6 +39,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Series_SavedInAShrink_ContinueInANewCluster()
     {
         var all = await SaveAsync([.. Stops.Where(stop => stop.Step is Gathering or Swapping)]);
@@ -51,6 +52,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     [Theory]
     [InlineData("")]
     [InlineData(" --restore-prefix copy-")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Stream_SavedBesideAnUnfinishedShrink_IsRestoredAfterAnInterruption(string prefix)
     {
         var all = await SaveAsync([.. Stops.Where(stop => stop.Step == Swapping)]);

@@ -67,6 +67,7 @@ public sealed class DenialTests : CompanyScenario
     [Theory]
     [InlineData("team", "films")]
     [InlineData(GraphResource.ClusterTag, $"{Lab.ClusterName}-2")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Provider_OfOthers_StopsTheRunBeforeAnyChange(string tag, string value)
     {
         await Lab.MustAsync("LocalUp");

@@ -85,6 +85,7 @@ public sealed class ObedienceTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tags_AddedToARunningCluster_ReachWhatIsOutsideTheStackAndRestartNothing()
     {
         var tasks = await Lab.TasksAsync();
@@ -112,6 +113,7 @@ public sealed class ObedienceTests : CompanyScenario
     [InlineData("iamPath", "/", "IAM cannot change the path")]
     [InlineData("kmsKey", "aws", "remain encrypted with")]
     [InlineData("kmsKey", "own", "es-a1")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PathOrKey_OfAClusterThatExists_CannotChange(string option, string value, string reason)
     {
         Obey();
@@ -127,6 +129,7 @@ public sealed class ObedienceTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Path_ChangedBetweenDestroyAndDeploy_KeepsTheData()
     {
         await Lab.CreateIndexAsync("kept");

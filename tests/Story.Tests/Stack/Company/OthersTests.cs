@@ -16,6 +16,7 @@ public sealed class OthersTests : CompanyScenario
     [Theory]
     [InlineData("[]")]
     [InlineData("""["Backup*"]""")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task TagsAndAVpc_AddedByOthers_SurviveEveryDeployment(string ignoreTags)
     {
         foreach (var resource in Tagged) AsSomebodyElse(resource, AddTheRobotsTag);
@@ -40,6 +41,7 @@ public sealed class OthersTests : CompanyScenario
     }
 
     [Fact]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tag_ThatTheTeamTakesOverFromARobot_GetsTheTeamsValue()
     {
         AsSomebodyElse(InTheAccount("es-a1-data"), inputs => inputs["tags"]!["Owner"] = "unknown");
@@ -55,6 +57,7 @@ public sealed class OthersTests : CompanyScenario
     [Theory]
     [InlineData("[]")]
     [InlineData("""["Backup*"]""")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LossAndDrift_InTheRunThatFirstIgnoresATag_AreReportedAndRepaired(string ignoreTags)
     {
         AsSomebodyElse(InTheAccount("es-b1-data"), AddTheRobotsTag);
@@ -121,6 +124,7 @@ public sealed class OthersTests : CompanyScenario
     [FromNothing]
     [InlineData("dns-zone", "--vpc-cidr 10.43.0.0/16 --allow vpc")]
     [InlineData("bastion-template", "--infra-options bastionInstanceType=t4g.small")]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Resource_WhoseVpcOrProcessorChanges_IgnoresNothingThatOnce(string name, string change)
     {
         await Lab.MustAsync("ProvisionInfra");
