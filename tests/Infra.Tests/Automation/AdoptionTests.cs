@@ -196,8 +196,8 @@ public sealed class AdoptionTests
     {
         var left = new Queue<string>(answers);
         var lookup = new Lookup(
-            _ => new(new InTurn(left)) { BaseAddress = new("http://127.0.0.1") },
-            () => SdkOver.Kms(new InTurn(left)),
+            _ => new(InTurn(left)) { BaseAddress = new("http://127.0.0.1") },
+            () => SdkOver.Kms(InTurn(left)),
             "000000000000",
             "eu-west-1",
             default);
@@ -205,13 +205,10 @@ public sealed class AdoptionTests
         return [.. adopted.Select(resource => resource.Id!)];
     }
 
-    private sealed class InTurn(Queue<string> answers) : HttpMessageHandler
+    private static StubHandler InTurn(Queue<string> answers) => new(request =>
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var answer = answers.Dequeue().Replace('\'', '"');
-            var status = answer.Contains("__type") || answer.Contains("<Error>") ? HttpStatusCode.BadRequest : HttpStatusCode.OK;
-            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(answer) });
-        }
-    }
+        var answer = answers.Dequeue().Replace('\'', '"');
+        var status = answer.Contains("__type") || answer.Contains("<Error>") ? HttpStatusCode.BadRequest : HttpStatusCode.OK;
+        return StubHandler.Response(answer, status);
+    });
 }

@@ -54,11 +54,11 @@ public abstract class PulumiTest : IDisposable
         Scripted.Client<IAmazonECS>(Answer),
         Scripted.Client<IAmazonEC2>(Answer),
         Scripted.Client<IAmazonSimpleSystemsManagement>(Answer),
-        _ => new(new Handler(this)) { BaseAddress = new("http://127.0.0.1") })
+        _ => new(Handler()) { BaseAddress = new("http://127.0.0.1") })
     {
         HoldsClusterLock = HoldsClusterLock,
-        S3 = () => SdkOver.S3(new Handler(this)),
-        Kms = () => SdkOver.Kms(new Handler(this)),
+        S3 = () => SdkOver.S3(Handler()),
+        Kms = () => SdkOver.Kms(Handler()),
     };
 
     private protected Task<StageOutcome> DestroyAsync(params string[] named) =>
@@ -89,15 +89,12 @@ public abstract class PulumiTest : IDisposable
         };
     }
 
-    private sealed class Handler(PulumiTest test) : HttpMessageHandler
+    private StubHandler Handler() => new(async (request, cancellationToken) =>
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
-            var answer = body.StartsWith("Action=DescribeAutoScalingGroups&", StringComparison.Ordinal)
-                ? "<DescribeAutoScalingGroupsResponse><AutoScalingGroups/></DescribeAutoScalingGroupsResponse>"
-                : test.Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
-            return new(HttpStatusCode.OK) { Content = new StringContent(answer) };
-        }
-    }
+        var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
+        var answer = body.StartsWith("Action=DescribeAutoScalingGroups&", StringComparison.Ordinal)
+            ? "<DescribeAutoScalingGroupsResponse><AutoScalingGroups/></DescribeAutoScalingGroupsResponse>"
+            : Wire($"{request.Method} {request.RequestUri!.PathAndQuery} {body}");
+        return new(HttpStatusCode.OK) { Content = new StringContent(answer) };
+    });
 }

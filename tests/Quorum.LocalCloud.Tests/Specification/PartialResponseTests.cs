@@ -72,7 +72,7 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
 
         async Task RepeatAsync(RecordedCall call, string sign)
         {
-            using var http = new HttpMessageInvoker(new Playback(call.Exchanges, sign));
+            using var http = new HttpMessageInvoker(Playback([.. call.Exchanges], sign));
             await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], Patient.Client with { RoundPause = TimeSpan.Zero }));
         }
     }
@@ -87,24 +87,18 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
     private static bool IsSurvey(Exchange exchange) => exchange.Target.Contains("=cluster_uuid,master_node", StringComparison.Ordinal);
 
     /// <summary>Responds to each request with the next response that was recorded for the same method and URL.</summary>
-    private sealed class Playback(IEnumerable<Exchange> exchanges, string sign) : HttpMessageHandler
+    private static StubHandler Playback(List<Exchange> remaining, string sign) => new(request =>
     {
-        private readonly List<Exchange> _left = [.. exchanges];
+        var exchange = remaining.First(each => each.Method == request.Method.Method && each.Target == request.RequestUri!.PathAndQuery);
+        remaining.Remove(exchange);
+        var body = CanHoldASign(exchange) ? WithSign(exchange.Answer, sign) : exchange.Answer;
+        return StubHandler.Response(body, (HttpStatusCode)exchange.Status);
+    });
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var exchange = _left.First(each => each.Method == request.Method.Method && each.Target == request.RequestUri!.PathAndQuery);
-            _left.Remove(exchange);
-
-            var body = CanHoldASign(exchange) ? WithSign(exchange.Answer) : exchange.Answer;
-            return Task.FromResult(new HttpResponseMessage((HttpStatusCode)exchange.Status) { Content = new StringContent(body) });
-        }
-
-        private string WithSign(string answer)
-        {
-            var body = JsonNode.Parse(answer)!.AsObject();
-            foreach (var (name, value) in JsonNode.Parse(sign)!.AsObject()) body[name] = value!.DeepClone();
-            return body.ToJsonString();
-        }
+    private static string WithSign(string answer, string sign)
+    {
+        var body = JsonNode.Parse(answer)!.AsObject();
+        foreach (var (name, value) in JsonNode.Parse(sign)!.AsObject()) body[name] = value!.DeepClone();
+        return body.ToJsonString();
     }
 }

@@ -36,11 +36,18 @@ public sealed class RestoredAliasPropertyTests
             await cluster.SucceedAsync("DELETE", $"/{restored}");
             await CreateAsync(cluster, $"catalogue{number}", alias, today);
 
-            var writer = new WriterAfterEachRequest(cluster, alias);
-            await RestoreAsync(cluster, restored, writer);
+            using var nodes = cluster.LogIn("elastic");
+            var reached = new ConcurrentBag<string?>();
+            var writeAfterEachRequest = new StubHandler(async (request, cancellation) =>
+            {
+                var response = await nodes.SendAsync(request, cancellation);
+                reached.Add(await WriteAsync(cluster, alias));
+                return response;
+            });
+            await RestoreAsync(cluster, restored, writeAfterEachRequest);
 
-            Assert.NotEmpty(writer.Reached);
-            Assert.False(writer.Reached.Contains(restored), $"a write went astray: saved {saved}, today {today}");
+            Assert.NotEmpty(reached);
+            Assert.False(reached.Contains(restored), $"a write went astray: saved {saved}, today {today}");
             Assert.Equal([$"catalogue{number}"], (await cluster.Client.AliasesAsync(default))[alias]);
             await cluster.SucceedAsync("PUT", $"/{restored}/_doc/afterwards", "{}");
         }
@@ -65,27 +72,11 @@ public sealed class RestoredAliasPropertyTests
         await new IndexRestore(client, "backup", watch, _ => { }).RunAsync(plan, default);
     }
 
-    private sealed class WriterAfterEachRequest(RecordedCluster cluster, string alias) : HttpMessageHandler
+    /// <returns>The index that received the write, or null if the write was rejected.</returns>
+    private static async Task<string?> WriteAsync(RecordedCluster cluster, string alias)
     {
-        private readonly HttpMessageInvoker _nodes = cluster.LogIn("elastic");
-
-        /// <summary>For each write, the index that received it, or null if the write was rejected.</summary>
-        public ConcurrentBag<string?> Reached { get; } = [];
-
-        protected override async Task<HttpResponseMessage> SendAsync(
-            HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var response = await _nodes.SendAsync(request, cancellationToken);
-            await cluster.SucceedAsync("GET", Green);
-            var (_, text) = await cluster.SendAsync("POST", $"/{alias}/_doc", "{}");
-            Reached.Add((string?)JsonNode.Parse(text)!["_index"]);
-            return response;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing) _nodes.Dispose();
-            base.Dispose(disposing);
-        }
+        await cluster.SucceedAsync("GET", Green);
+        var (_, text) = await cluster.SendAsync("POST", $"/{alias}/_doc", "{}");
+        return (string?)JsonNode.Parse(text)!["_index"];
     }
 }

@@ -5,7 +5,6 @@ using Amazon.EC2;
 using Amazon.Runtime;
 using Amazon.SimpleSystemsManagement;
 using Quorum.Clients.Access;
-using Quorum.Foundation;
 using Quorum.Infra;
 using Quorum.LocalCloud.Foundation;
 using Quorum.LocalCloud.Iam;
@@ -82,7 +81,7 @@ public sealed class SessionTests : IAsyncLifetime
             new(IPAddress.Parse(Running("es-a1")!.Address), 9200),
             cancellation => PrivateNetwork.DialLoopbackAsync(((IPEndPoint)server.LocalEndpoint).Port, cancellation));
         using var ec2 = new AmazonEC2Client(_cloud.Key, _cloud.Config<AmazonEC2Config>());
-        var clock = new SkippingClock();
+        var clock = new ManualClock { OnDelay = Task.Delay };
         using var tunnels = new SessionTunnels(_ssm, new(ec2, _ssm, Config.ClusterName, clock), plugin, Config.ClusterName, clock);
         await Task.WhenAll(AskAsync(200_000), AskAsync(1), AskAsync(1025));
 
@@ -101,7 +100,7 @@ public sealed class SessionTests : IAsyncLifetime
 
         await ReplaceAsync("es-a1");
         await Assert.ThrowsAsync<IOException>(() => AskAsync(1));
-        clock.Skipped = SessionTunnels.SuspectTunnelLifetime;
+        clock.Advance(SessionTunnels.SuspectTunnelLifetime);
         await AskAsync(10);
 
         // This test's AWS client does not retry, so a single throttled call would fail the test.
@@ -160,15 +159,5 @@ public sealed class SessionTests : IAsyncLifetime
         var session = new Session(name, Config.RoleName("nightly"), name, $"AROA1:{name}", DateTimeOffset.MaxValue, "secret", "token");
         _cloud.World.Do(() => _cloud.World.Get<Sessions>().Add(session));
         return new(new SessionAWSCredentials(name, "secret", "token"), _cloud.Config<AmazonSimpleSystemsManagementConfig>());
-    }
-
-    /// <summary>A clock that advances only when the test sets it forward.</summary>
-    private sealed class SkippingClock : IClock
-    {
-        public TimeSpan Skipped { get; set; }
-
-        public DateTimeOffset Now => DateTimeOffset.UnixEpoch + Skipped;
-
-        public Task Delay(TimeSpan time, CancellationToken cancellation) => Task.Delay(time, cancellation);
     }
 }

@@ -10,7 +10,7 @@ namespace Quorum.Tests.Declarations;
 /// Tests synonym sets against a fake node. The node stores every set, but one of its shards fails to load a set that contains the word
 /// "broken".
 /// </summary>
-public sealed class SynonymSetTests : HttpMessageHandler
+public sealed class SynonymSetTests
 {
     private static readonly Id Words = new(Kind.Synonyms, "words");
 
@@ -27,7 +27,7 @@ public sealed class SynonymSetTests : HttpMessageHandler
     public async Task Set_ThatAShardCannotLoad_IsReverted()
     {
         var client = new ElasticsearchClient(
-            new(this, disposeHandler: false), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
+            new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
         var change = new Change(Verb.Update, Words, SetOf("tv, broken"), SetOf("tv, television"), Receipt: null);
         var applier = new Applier(client, client, new(null!, null!, client));
 
@@ -60,7 +60,7 @@ public sealed class SynonymSetTests : HttpMessageHandler
         root.Delete(recursive: true);
     }
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (request.RequestUri!.AbsolutePath != Words.Path) return new() { Content = new StringContent("{}") };
 

@@ -3,24 +3,12 @@ using System.Security.Cryptography;
 using System.Text;
 using Quorum.Foundation;
 using Quorum.Images;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Images;
 
 public sealed class BasePinnerTests
 {
     private const string Digest = "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef";
-
-    private sealed class Registry(Func<HttpRequestMessage, HttpResponseMessage> answer) : HttpMessageHandler
-    {
-        public List<string> Asked { get; } = [];
-
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            Asked.Add($"{request.Method} {request.RequestUri}");
-            return Task.FromResult(answer(request));
-        }
-    }
 
     private static HttpResponseMessage WithDigest(string digest)
     {
@@ -29,7 +17,7 @@ public sealed class BasePinnerTests
         return answer;
     }
 
-    private static Task<string?> Resolve(Registry registry, string reference = "r.test/es/elasticsearch:8.17.2") =>
+    private static Task<string?> Resolve(StubHandler registry, string reference = "r.test/es/elasticsearch:8.17.2") =>
         new BasePinner(new HttpClient(registry), new ManualClock()).FindAsync(reference, TestContext.Current.CancellationToken);
 
     [Theory]
@@ -40,16 +28,16 @@ public sealed class BasePinnerTests
     [InlineData("bitnami/elasticsearch:8.17.2", "HEAD https://registry-1.docker.io/v2/bitnami/elasticsearch/manifests/8.17.2")]
     public async Task Resolve_Reference_AsksItsRegistry(string reference, string asked)
     {
-        using var registry = new Registry(_ => WithDigest(Digest));
+        using var registry = new StubHandler(_ => WithDigest(Digest));
 
         Assert.Equal(Digest, await Resolve(registry, reference));
-        Assert.Equal([asked], registry.Asked);
+        Assert.Equal([asked], registry.Requests);
     }
 
     [Fact]
     public async Task Resolve_RegistryWithTokens_FollowsItsChallenge()
     {
-        using var registry = new Registry(request =>
+        using var registry = new StubHandler(request =>
         {
             if (request.RequestUri!.Host == "auth.test")
                 return new(HttpStatusCode.OK) { Content = new StringContent("""{"token":"t0"}""") };
@@ -62,7 +50,7 @@ public sealed class BasePinnerTests
         });
 
         Assert.Equal(Digest, await Resolve(registry));
-        Assert.Contains("GET https://auth.test/token?service=r&scope=repository%3Aes%3Apull", registry.Asked);
+        Assert.Contains("GET https://auth.test/token?service=r&scope=repository%3Aes%3Apull", registry.Requests);
     }
 
     [Theory]
@@ -72,7 +60,7 @@ public sealed class BasePinnerTests
     [InlineData(HttpStatusCode.OK, "sha256:short", "no digest")]
     public async Task Resolve_Refused_SaysWhy(HttpStatusCode status, string digest, string says)
     {
-        using var registry = new Registry(_ =>
+        using var registry = new StubHandler(_ =>
         {
             var answer = WithDigest(digest);
             answer.StatusCode = status;
@@ -88,7 +76,7 @@ public sealed class BasePinnerTests
         using var root = new TempFolder().Write(
             "images/elasticsearch/base.lock.json", """{"images":{"r.test/es:8.17.2":{"digest":null,"pinned":null,"why":"new"}}}""");
         var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = "r.test/es:8.17.2" };
-        using var registry = new Registry(_ => WithDigest(Digest));
+        using var registry = new StubHandler(_ => WithDigest(Digest));
         var pinner = new BasePinner(new HttpClient(registry), new ManualClock());
 
         var first = await pinner.RunAsync(settings, TestContext.Current.CancellationToken);
@@ -115,7 +103,7 @@ public sealed class BasePinnerTests
             payload, HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence);
         var manifest =
             $$$"""{"layers":[{"digest":"sha256:p","annotations":{"dev.cosignproject.cosign/signature":"{{{Convert.ToBase64String(signature)}}}"}}]}""";
-        using var registry = new Registry(request => request.RequestUri!.AbsolutePath switch
+        using var registry = new StubHandler(request => request.RequestUri!.AbsolutePath switch
         {
             "/cosign.pub" => new(HttpStatusCode.OK) { Content = new StringContent(publisher.ExportSubjectPublicKeyInfoPem()) },
             var path when path.EndsWith($"/manifests/{Digest.Replace(':', '-')}.sig", StringComparison.Ordinal) =>
@@ -140,7 +128,7 @@ public sealed class BasePinnerTests
         using var root = new TempFolder().Write("images/elasticsearch/base.lock.json", """{"images":{}}""")
             .Write(".nuke/parameters.json", "{}");
         var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = "r.test/es:8.17.2", SkipRules = [ImageSignature.Rule] };
-        using var registry = new Registry(request => request.RequestUri!.Segments[^1] is "8.17.2" or "8.17.3"
+        using var registry = new StubHandler(request => request.RequestUri!.Segments[^1] is "8.17.2" or "8.17.3"
             ? WithDigest(Digest)
             : new(HttpStatusCode.NotFound));
         var pinner = new BasePinner(new HttpClient(registry), new ManualClock());
@@ -166,7 +154,7 @@ public sealed class BasePinnerTests
         const string mirrored = "r.test:5000/copy/elasticsearch/elasticsearch:8.17.2";
         var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = mirrored, SkipRules = [ImageSignature.Rule] };
         BaseLock.Write(root.Path, settings.OfficialKibanaImage, Digest, default);
-        using var registry = new Registry(request =>
+        using var registry = new StubHandler(request =>
         {
             var answer = WithDigest(Digest);
             if ($"{request.RequestUri}".Contains("/copy/kibana/")) answer.StatusCode = inTheMirror;
@@ -184,7 +172,7 @@ public sealed class BasePinnerTests
     [InlineData("identitytoken", "r0", "scope=s&grant_type=refresh_token&refresh_token=r0&client_id=quorum")]
     public async Task Resolve_MirrorWithTokens_GetsOneWithTheLogin(string field, string value, string expected)
     {
-        using var registry = new Registry(request =>
+        using var registry = new StubHandler(request =>
         {
             using var form = new StreamReader(request.Content?.ReadAsStream() ?? Stream.Null);
             var sent = $"{request.Headers.Authorization}{form.ReadToEnd()}";
@@ -209,7 +197,7 @@ public sealed class BasePinnerTests
         using var root = new TempFolder().Write("images/elasticsearch/base.lock.json", """{"images":{}}""")
             .Write(".nuke/parameters.json", parameters);
         var settings = EngineFinderTests.Settings(root.Path) with { BaseImage = "r.test/es:8.17.2" };
-        using var registry = new Registry(request => request.RequestUri!.Segments[^1] is "8.17.3" or "8.17.4" or "8.18.0"
+        using var registry = new StubHandler(request => request.RequestUri!.Segments[^1] is "8.17.3" or "8.17.4" or "8.18.0"
             ? WithDigest(Digest)
             : new(HttpStatusCode.NotFound));
         var pinner = new BasePinner(new HttpClient(registry), new ManualClock());

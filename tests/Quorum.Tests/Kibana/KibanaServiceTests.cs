@@ -3,7 +3,6 @@ using Amazon.ECS.Model;
 using Quorum.Kibana;
 using Quorum.Roll;
 using Quorum.Tests.Clients.Access;
-using Quorum.Tests.Smoke;
 using EcsTask = Amazon.ECS.Model.Task;
 using Task = System.Threading.Tasks.Task;
 

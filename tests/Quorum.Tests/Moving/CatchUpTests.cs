@@ -5,7 +5,6 @@ using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Moving;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Moving;
 
@@ -13,13 +12,13 @@ namespace Quorum.Tests.Moving;
 /// Tests how MoveIn applies the settings and mappings of the original index to its copy. The fake node accepts or rejects a request based
 /// on keywords in the request body.
 /// </summary>
-public sealed class CatchUpTests : HttpMessageHandler
+public sealed class CatchUpTests
 {
     private static readonly IndexDescription Copy = new("shop", new([], []), []);
 
     private readonly List<string> _steps = [];
 
-    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+    private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], Patient.Client);
 
     private CatchUp CatchUp =>
         new(Client, new(Client, new ManualClock(), new SynchronousProgress<StageProgress>(_ => { })), _ => _steps.Add("warned"), default);
@@ -54,7 +53,7 @@ public sealed class CatchUpTests : HttpMessageHandler
     public Task Request_ThatFailsForAnotherReason_StopsTheRound() =>
         Assert.ThrowsAsync<ElasticsearchException>(() => CatchUp.MappingsAsync([Mapped("forbidden")]));
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath.Split('/');
         _steps.Add(path is [_, "_cat", var table, ..] ? table : path[^1]);

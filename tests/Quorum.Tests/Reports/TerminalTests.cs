@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Smoke;
-using Quorum.Tests.Smoke;
 using Spectre.Console;
 
 namespace Quorum.Tests.Reports;

@@ -1,7 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Reporting;
 using Quorum.Tests.Images;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Reports;
 

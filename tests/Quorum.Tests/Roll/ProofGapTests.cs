@@ -1,6 +1,5 @@
 using Quorum.Clients.Access;
 using Quorum.Elasticsearch;
-using Quorum.Foundation;
 using Quorum.Roll.Proof;
 
 namespace Quorum.Tests.Roll;
@@ -12,20 +11,20 @@ public sealed class ProofGapTests
     [InlineData("es-b1", 10)]
     public void Gap_WhileATunnelOpens_LeavesOutOnlyThatOfTheClientsOwnNode(string reopened, int waited)
     {
-        var clock = new SetClock();
+        var clock = new ManualClock();
         var outages = new TunnelOutages(clock);
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
         var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
         var reader = new ProofReader(1, [node], [], new() { Outages = outages }, clock);
 
         // The first attempt to open the tunnel fails, and the second attempt succeeds.
-        clock.Pass(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         outages.Begin(reopened);
-        clock.Pass(5);
+        clock.Advance(TimeSpan.FromSeconds(5));
         outages.Begin(reopened);
-        clock.Pass(3);
+        clock.Advance(TimeSpan.FromSeconds(3));
         outages.End(reopened);
-        clock.Pass(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         reader.Replay(1, failure: null);
 
         Assert.Equal(waited, reader.Longest(clock.Now).Length.TotalSeconds);
@@ -34,7 +33,7 @@ public sealed class ProofGapTests
     [Fact]
     public void Members_InOneRound_AreReadAgainOnlyFromANodeThatCountsDifferently()
     {
-        var clock = new SetClock();
+        var clock = new ManualClock();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
         var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
         var watcher = new ProofWatcher(client, new Dictionary<string, string>(), TimeSpan.FromSeconds(1), clock);
@@ -42,16 +41,7 @@ public sealed class ProofGapTests
         Assert.Equal([true, false, true, false], ((int[])[60, 60, 59, 59]).Select(watcher.NeedsNames));
 
         // One node may have joined while another left.
-        clock.Pass(1);
+        clock.Advance(TimeSpan.FromSeconds(1));
         Assert.True(watcher.NeedsNames(59));
-    }
-
-    private sealed class SetClock : IClock
-    {
-        public DateTimeOffset Now { get; private set; } = DateTimeOffset.UnixEpoch;
-
-        public void Pass(int seconds) => Now = Now.AddSeconds(seconds);
-
-        public Task Delay(TimeSpan time, CancellationToken cancellation) => throw new NotSupportedException();
     }
 }

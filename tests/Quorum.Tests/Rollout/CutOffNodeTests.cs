@@ -14,7 +14,7 @@ public sealed class CutOffNodeTests
     public async Task ShardTable_OfANodeThatIsCutOff_IsNotBelieved()
     {
         var goal = Make.Goal(3, 1);
-        using var http = new HttpMessageInvoker(new FirstIsCutOff());
+        using var http = new HttpMessageInvoker(new StubHandler(FirstIsCutOff.Respond));
         var client = new ElasticsearchClient(
             http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))], Patient.Client);
 
@@ -26,13 +26,13 @@ public sealed class CutOffNodeTests
     /// <summary>
     /// A fake cluster in which es-a1 still reports the replica on es-c1 as started, although the master knows that the replica has failed.
     /// </summary>
-    private sealed class FirstIsCutOff : HttpMessageHandler
+    private static class FirstIsCutOff
     {
         private const string Nodes = """ "nodes":{"a":{"name":"es-a1"},"b":{"name":"es-b1"},"c":{"name":"es-c1"}} """;
         private const string Started = """{"state":"STARTED","primary":false,"node":"c","allocation_id":{"id":"2"}}""";
         private const string Unassigned = """{"state":"UNASSIGNED","primary":false}""";
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        public static HttpResponseMessage Respond(HttpRequestMessage request)
         {
             var isCutOff = request.RequestUri!.Host == "es-a1.invalid";
             var (status, body) = request.RequestUri.Segments.Select(part => part.Trim('/')).ToArray() switch
@@ -45,7 +45,7 @@ public sealed class CutOffNodeTests
                 [_, "_snapshot", ..] => (HttpStatusCode.OK, """{"snapshots":[]}"""),
                 _ => (HttpStatusCode.OK, "{}"),
             };
-            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(body) });
+            return StubHandler.Response(body, status);
         }
 
         private static string State(string replica) => $$"""

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Rollout;
 

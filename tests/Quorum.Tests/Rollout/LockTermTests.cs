@@ -1,6 +1,5 @@
 using Quorum.Rollout;
 using Quorum.Rollout.Driving;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Rollout;
 

@@ -10,7 +10,7 @@ internal static class Healthy
 {
     internal const string Digest = "sha256:aaaa";
 
-    internal static readonly DateTimeOffset Now = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    internal static readonly DateTimeOffset Now = ManualClock.Start;
 
     private static readonly string[] Zones = ["a", "b", "c"];
 

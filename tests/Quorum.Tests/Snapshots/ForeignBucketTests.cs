@@ -15,7 +15,7 @@ public sealed class ForeignBucketTests
         403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", "the versioning of bucket acme could not be read")]
     public async Task Check_OfTheVersions_PassesOnlyWhenTheyAreKept(int status, string answer, string? error)
     {
-        using var s3 = SdkOver.S3(new Responder(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));
+        using var s3 = SdkOver.S3(new StubHandler(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));
 
         var reading = await BackupCheck.JudgeAsync(new(s3, "acme"), "acme", default);
 
@@ -26,7 +26,7 @@ public sealed class ForeignBucketTests
     [Fact]
     public async Task Folders_OfACluster_AreThoseWithARepository()
     {
-        using var s3 = SdkOver.S3(new Responder(request => new() { Content = new StringContent(Listing(request.RequestUri!.Query)) }));
+        using var s3 = SdkOver.S3(new StubHandler(request => new() { Content = new StringContent(Listing(request.RequestUri!.Query)) }));
 
         var found = await new ForeignBucket(s3, "acme").RepositoriesInAsync("prod", default);
 
@@ -50,14 +50,8 @@ public sealed class ForeignBucketTests
     {
         using var answer = new HttpResponseMessage((HttpStatusCode)status);
         if (region is not null) answer.Headers.Add("x-amz-bucket-region", region);
-        using var s3 = new HttpClient(new Responder(_ => answer)) { BaseAddress = new("http://127.0.0.1") };
+        using var s3 = new HttpClient(new StubHandler(_ => answer)) { BaseAddress = new("http://127.0.0.1") };
 
         Assert.Equal(region, await ForeignBucket.RegionOfAsync(s3, "acme", default));
-    }
-
-    private sealed class Responder(Func<HttpRequestMessage, HttpResponseMessage> answer) : HttpMessageHandler
-    {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(answer(request));
     }
 }

@@ -10,7 +10,7 @@ using Quorum.Tests.Certificates;
 namespace Quorum.Tests.Snapshots;
 
 /// <summary>Tests the repair of the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
-public sealed class IndexRepairTests : HttpMessageHandler
+public sealed class IndexRepairTests
 {
     private const string Saved = "quorum-refill-books", Vector = """{"v":[0.25,-0.9411]}""";
     private const string Removed = "index.max_result_window";
@@ -182,7 +182,7 @@ public sealed class IndexRepairTests : HttpMessageHandler
         Assert.Contains(Removed, _order!["ignore_index_settings"]!.AsArray().GetValues<string>());
     }
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath.Split('/')[1..];
         if (path is ["books", ..] && Has("deleted")) return new(HttpStatusCode.NotFound);
@@ -290,9 +290,9 @@ public sealed class IndexRepairTests : HttpMessageHandler
 
     private RepairSite Site()
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], Patient.Client);
         var seen = RestorePlanTests.Site("books", Has("9.2") ? "9.2.0" : "8.17.2");
-        return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new IndexRestoreTests.HurriedClock());
+        return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new ManualClock { DelayFactor = 100 });
     }
 
     private IndexRepair Repair(string facts)

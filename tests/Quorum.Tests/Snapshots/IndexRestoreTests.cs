@@ -3,12 +3,11 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots;
 using Quorum.Snapshots.Restore;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Snapshots;
 
 /// <summary>Tests when a restore deletes an index and tries again. This class also acts as the Elasticsearch node.</summary>
-public sealed class IndexRestoreTests : HttpMessageHandler
+public sealed class IndexRestoreTests
 {
     private const string Box = "index.routing.allocation.require.box", Gone = """{"can_allocate":"no_valid_shard_copy"}""";
 
@@ -16,7 +15,7 @@ public sealed class IndexRestoreTests : HttpMessageHandler
     private readonly List<string> _shards = ["other 0 p UNASSIGNED x"];
     private string _settings = "{}";
 
-    private ElasticsearchClient Client => new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+    private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], Patient.Client);
 
     private static SynchronousProgress<StageProgress> Quiet => new(_ => { });
 
@@ -30,14 +29,15 @@ public sealed class IndexRestoreTests : HttpMessageHandler
         _shards.AddRange([$"books 0 p {first}", "books 0 r UNASSIGNED x", "books 1 p UNASSIGNED NEW_INDEX_RESTORED"]);
         _settings = JsonSerializer.Serialize(new { books = new { settings = new Dictionary<string, string> { [Box] = box } } });
         var plan = new RestorePlan(RestoreRequest.Read(indices: "books"), RestorePlanTests.Taken, RestorePlanTests.Site());
-        var restore = new IndexRestore(Client, "r", new(Client, new HurriedClock(), Quiet), _ => _changes.Add("warned"));
+        var clock = new ManualClock { DelayFactor = 100 };
+        var restore = new IndexRestore(Client, "r", new(Client, clock, Quiet), _ => _changes.Add("warned"));
 
         if (await Record.ExceptionAsync(() => restore.RunAsync(plan, default)) is StageException) _changes.Add("failed");
 
         Assert.Equal(changes, string.Join(',', _changes));
     }
 
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
         var body = request.Content is null ? "" : await request.Content.ReadAsStringAsync(cancellationToken);
@@ -66,17 +66,6 @@ public sealed class IndexRestoreTests : HttpMessageHandler
             _changes.Add($"{request.Method} {(path.EndsWith("_restore") ? "restore" : path)}{(body.Contains(Box) ? " without" : "")}");
             if (body.Contains(Box)) _shards.RemoveAll(row => row.StartsWith("books"));
             return "{}";
-        }
-    }
-
-    internal sealed class HurriedClock : IClock
-    {
-        public DateTimeOffset Now { get; private set; } = Healthy.Now;
-
-        public Task Delay(TimeSpan time, CancellationToken cancellation)
-        {
-            Now += time * 100;
-            return Task.CompletedTask;
         }
     }
 

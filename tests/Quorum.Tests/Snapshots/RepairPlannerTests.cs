@@ -8,7 +8,7 @@ using Quorum.Snapshots.Restore;
 namespace Quorum.Tests.Snapshots;
 
 /// <summary>Tests the repair plan for the two-shard index <c>books</c>. This class also acts as the Elasticsearch node.</summary>
-public sealed class RepairPlannerTests : HttpMessageHandler
+public sealed class RepairPlannerTests
 {
     private const string Gone = """{"can_allocate":"no_valid_shard_copy"}""";
     private const string Outdated = """
@@ -264,8 +264,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
         Assert.Equal(["films"], asked.Rest!.Indices);
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(
-        HttpRequestMessage request, CancellationToken cancellationToken)
+    private HttpResponseMessage Respond(HttpRequestMessage request)
     {
         var path = request.RequestUri!.AbsolutePath;
         var answer = path switch
@@ -277,7 +276,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
             _ => """{"nodes":{"a":{"name":"a"}}}""",
         };
         Assert.True(request.Method == HttpMethod.Get || path.EndsWith("/explain"), $"a plan sent a write to {path}");
-        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(answer) });
+        return StubHandler.Response(answer);
     }
 
     private static SnapshotContent Taken(string name, long at) => new(name, "SUCCESS", ["books"])
@@ -306,7 +305,7 @@ public sealed class RepairPlannerTests : HttpMessageHandler
 
     private Task<RepairPlan> PlanAsync(string? named = null)
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
         var site = new RepairSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
         var indices = _record.Open.Select(repair => repair.Index).Prepend("books").Distinct();
         return new RepairPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);

@@ -7,14 +7,14 @@ using Quorum.Snapshots;
 namespace Quorum.Tests.Snapshots;
 
 /// <summary>Tests which restored indices are verified with a checksum. This class also acts as the Elasticsearch node.</summary>
-public sealed class RestoreProofTests : HttpMessageHandler
+public sealed class RestoreProofTests
 {
     private static readonly Dictionary<string, int> Documents = new() { ["a"] = 3, ["b"] = 3, ["c"] = 2, ["d"] = 4, ["e"] = 1 };
 
     [Fact]
     public async Task Indices_BeyondTheLimitOfOneRestore_AreOnlyCountedUnlessTheSnapshotHasTheirChecksum()
     {
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
         var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
         var snapshot = RestorePlanTests.Taken with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };
@@ -28,7 +28,7 @@ public sealed class RestoreProofTests : HttpMessageHandler
         Assert.DoesNotContain(proofs, proof => proof.Fails);
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private static HttpResponseMessage Respond(HttpRequestMessage request)
     {
         object answer = request.RequestUri!.AbsolutePath.Split('/')[1..] switch
         {
@@ -37,7 +37,7 @@ public sealed class RestoreProofTests : HttpMessageHandler
             [var index, "_search"] when Documents.ContainsKey(index) => new { hits = new { hits = Hits(Documents[index]) } },
             _ => new(),
         };
-        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(JsonSerializer.Serialize(answer)) });
+        return StubHandler.Response(JsonSerializer.Serialize(answer));
     }
 
     private static IEnumerable<object> Hits(int count) => Enumerable.Range(0, count).Select(id => new { _id = $"{id}", _source = new { } });

@@ -157,7 +157,7 @@ public sealed class AccountFitTests
 
     private async Task<string> RefusalAsync(string options, ResourceGraph? stack = null)
     {
-        var fit = new AccountFit(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => SdkOver.Kms(new Kms(this)));
+        var fit = new AccountFit(With(options), Scripted.Client<IAmazonEC2>(Ec2), () => SdkOver.Kms(Kms()));
         var unread = new SynchronousProgress<StageProgress>(told => Assert.Fail(told.Detail));
         try
         {
@@ -188,24 +188,20 @@ public sealed class AccountFitTests
         },
     };
 
-    private sealed class Kms(AccountFitTests test) : HttpMessageHandler
+    private StubHandler Kms() => new(async (request, cancellationToken) =>
     {
-        private const string SecondPage = "second-page";
-
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        const string secondPage = "second-page";
+        var isFirstPage = !(await request.Content!.ReadAsStringAsync(cancellationToken)).Contains(secondPage, StringComparison.Ordinal);
+        object? answer = request.Headers.GetValues("X-Amz-Target").Single().Split('.')[1] switch
         {
-            var isFirstPage = !(await request.Content!.ReadAsStringAsync(cancellationToken)).Contains(SecondPage, StringComparison.Ordinal);
-            object? answer = request.Headers.GetValues("X-Amz-Target").Single().Split('.')[1] switch
-            {
-                "DescribeKey" => new { KeyMetadata = new { Arn = Key, KeyManager = "CUSTOMER" } },
-                "ListGrants" when isFirstPage => new { Grants = Array.Empty<object>(), NextMarker = SecondPage, Truncated = true },
-                "ListGrants" => new { Grants = new[] { new { GranteePrincipal = test._grantee, Operations = new[] { "CreateGrant" } } } },
-                _ => test._policy is null ? null : new { Policy = test._policy },
-            };
-            return new HttpResponseMessage(answer is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
-            {
-                Content = new StringContent(JsonSerializer.Serialize(answer ?? new { __type = "AccessDeniedException" })),
-            };
-        }
-    }
+            "DescribeKey" => new { KeyMetadata = new { Arn = Key, KeyManager = "CUSTOMER" } },
+            "ListGrants" when isFirstPage => new { Grants = Array.Empty<object>(), NextMarker = secondPage, Truncated = true },
+            "ListGrants" => new { Grants = new[] { new { GranteePrincipal = _grantee, Operations = new[] { "CreateGrant" } } } },
+            _ => _policy is null ? null : new { Policy = _policy },
+        };
+        return new HttpResponseMessage(answer is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
+        {
+            Content = new StringContent(JsonSerializer.Serialize(answer ?? new { __type = "AccessDeniedException" })),
+        };
+    });
 }

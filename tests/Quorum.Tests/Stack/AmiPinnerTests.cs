@@ -8,7 +8,6 @@ using Quorum.Pipeline;
 using Quorum.Provisioning.Pinning;
 using Quorum.Settings;
 using Quorum.Tests.Images;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Stack;
 

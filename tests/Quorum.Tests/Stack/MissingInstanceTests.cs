@@ -16,7 +16,7 @@ public sealed class MissingInstanceTests
     public async Task Request_ComparedWithAwssModel_Fits()
     {
         var model = ApiModel.Of("autoscaling");
-        using var aws = new AutoScaling(HttpStatusCode.OK, Response());
+        var aws = new AutoScaling(HttpStatusCode.OK, Response());
 
         await aws.ReadAsync();
 
@@ -34,7 +34,7 @@ public sealed class MissingInstanceTests
     public async Task Response_OfAwssOwnExample_IsRead()
     {
         var example = ApiModel.Example("autoscaling", Operation)["output"]!["Activities"]![0]!.AsObject();
-        using var aws = new AutoScaling(HttpStatusCode.OK, Response([.. example.Select(member => (member.Key, $"{member.Value}"))]));
+        var aws = new AutoScaling(HttpStatusCode.OK, Response([.. example.Select(member => (member.Key, $"{member.Value}"))]));
 
         var missing = await aws.ReadAsync();
 
@@ -47,7 +47,7 @@ public sealed class MissingInstanceTests
     [InlineData("We currently do not have sufficient m6i.large capacity", "run again")]
     public async Task Launch_ThatEc2Refused_IsReportedOnceWithItsNextStep(string reason, string firstStep)
     {
-        using var aws = new AutoScaling(HttpStatusCode.OK, Response(("StatusCode", "Failed"), ("StatusMessage", $"{reason}.")));
+        var aws = new AutoScaling(HttpStatusCode.OK, Response(("StatusCode", "Failed"), ("StatusMessage", $"{reason}.")));
         var missing = await aws.ReadAsync();
         MissingInstance[] both = [missing, missing with { Name = "es-b1" }];
 
@@ -62,7 +62,7 @@ public sealed class MissingInstanceTests
     [InlineData(200, "", "no response")]
     public async Task Activity_ThatCannotBeRead_IsNoFailureOfItsOwn(int status, string answer, string cause)
     {
-        using var aws = new AutoScaling((HttpStatusCode)status, answer);
+        var aws = new AutoScaling((HttpStatusCode)status, answer);
 
         var missing = await aws.ReadAsync();
 
@@ -79,7 +79,7 @@ public sealed class MissingInstanceTests
         await cuts.Seeded().SampleAsync(
             async (from, to) =>
             {
-                using var aws = new AutoScaling(HttpStatusCode.OK, whole[..from] + whole[to..]);
+                var aws = new AutoScaling(HttpStatusCode.OK, whole[..from] + whole[to..]);
                 Assert.Matches("^the .+$", (await aws.ReadAsync()).Why);
             },
             iter: 300, threads: 1);
@@ -93,17 +93,17 @@ public sealed class MissingInstanceTests
         return $"{new XElement(name + $"{Operation}Response", result)}";
     }
 
-    private sealed class AutoScaling(HttpStatusCode status, string answer) : HttpMessageHandler
+    private sealed class AutoScaling(HttpStatusCode status, string answer)
     {
         public string Asked { get; private set; } = "";
 
         public async Task<MissingInstance> ReadAsync()
         {
-            using var http = new HttpClient(this, disposeHandler: false) { BaseAddress = new("http://127.0.0.1:1") };
+            using var http = new HttpClient(new StubHandler(RespondAsync)) { BaseAddress = new("http://127.0.0.1:1") };
             return await MissingInstance.ReadAsync(http, "es-a1", Group, default);
         }
 
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        private async Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             Asked = await request.Content!.ReadAsStringAsync(cancellationToken);
             return new(status) { Content = new StringContent(answer) };

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using Quorum.Cluster.Slots;
 using Quorum.Declarations;
@@ -122,14 +121,11 @@ public sealed class RecordedClusterTests : LabScenario
     };
 
     private ElasticsearchClient ClientOf(Func<string, string?> fileOf) =>
-        new(new(new Replay(fileOf)), [new("http://127.0.0.1:1")], clock: Lab.Clock);
+        new(new(Replay(fileOf)), [new("http://127.0.0.1:1")], clock: Lab.Clock);
 
-    private sealed class Replay(Func<string, string?> fileOf) : HttpMessageHandler
+    private static StubHandler Replay(Func<string, string?> fileOf) => new(request =>
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var body = fileOf(request.RequestUri!.AbsolutePath) is { } file ? Recording(file).ToJsonString() : "{}";
-            return Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(body) });
-        }
-    }
+        var body = fileOf(request.RequestUri!.AbsolutePath) is { } file ? Recording(file).ToJsonString() : "{}";
+        return StubHandler.Response(body);
+    });
 }

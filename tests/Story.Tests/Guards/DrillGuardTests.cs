@@ -46,7 +46,7 @@ public sealed class DrillGuardTests : LabScenario
             var snapshots = await cluster.SnapshotsAsync(ClusterUse.Deploy, Lab.Cancellation);
             await snapshots.TakeAsync("manual", null, Lab.Quiet, Lab.Cancellation);
             using var node = await Lab.HttpAsync();
-            using var http = new HttpMessageInvoker(new BeforeEachRead(node, ChangeAsync));
+            using var http = new HttpMessageInvoker(BeforeEachRead(node, ChangeAsync));
             var client = new ElasticsearchClient(http, [node.BaseAddress!], clock: Lab.Clock);
             var drill = new RestoreComparison(client, snapshots, snapshots.Goal, Lab.Clock);
             return await drill.RunAsync(null, Lab.Quiet, Lab.Cancellation);
@@ -56,13 +56,10 @@ public sealed class DrillGuardTests : LabScenario
         });
 
     /// <summary>The drill refreshes an index right before it reads it.</summary>
-    private sealed class BeforeEachRead(HttpClient node, Func<string, Task> change) : HttpMessageHandler
+    private static StubHandler BeforeEachRead(HttpClient node, Func<string, Task> change) => new(async (request, cancellationToken) =>
     {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            if (request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_refresh"]) await change(index);
+        if (request.RequestUri!.AbsolutePath.Split('/') is [_, var index, "_refresh"]) await change(index);
 
-            return await node.SendAsync(request, cancellationToken);
-        }
-    }
+        return await node.SendAsync(request, cancellationToken);
+    });
 }

@@ -5,7 +5,6 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Clients.Access;
 using Quorum.Clients.Aws;
 using Quorum.Foundation;
-using Quorum.Tests.Smoke;
 using Tag = Amazon.EC2.Model.Tag;
 
 namespace Quorum.Tests.Clients.Access;

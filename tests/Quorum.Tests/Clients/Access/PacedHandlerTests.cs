@@ -14,25 +14,20 @@ public sealed class PacedHandlerTests
     [InlineData(403, 1, "403 <Code>AccessDenied</Code>", "200")]
     public async Task Call_ThatFails_IsRepeatedOnlyWhereThatMayHelp(int status, int attempts, params string[] answers)
     {
-        var aws = new Answers(answers);
+        var remaining = new Queue<string>(answers);
+        var aws = new StubHandler(_ => Respond(remaining.Dequeue()));
         using var client = new HttpClient(new PacedHandler(new(), "sts") { InnerHandler = aws });
 
         using var response = await client.GetAsync(new Uri("http://127.0.0.1:1/"), TestContext.Current.CancellationToken);
 
-        Assert.Equal((status, attempts), ((int)response.StatusCode, aws.Attempts));
+        Assert.Equal((status, attempts), ((int)response.StatusCode, aws.Requests.Count));
     }
 
-    private sealed class Answers(string[] answers) : HttpMessageHandler
+    private static HttpResponseMessage Respond(string answer)
     {
-        public int Attempts { get; private set; }
+        if (answer == Lost) throw new HttpRequestException(HttpRequestError.ResponseEnded);
 
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var answer = answers[Attempts++];
-            if (answer == Lost) throw new HttpRequestException(HttpRequestError.ResponseEnded);
-
-            var status = Enum.Parse<HttpStatusCode>(answer[..3]);
-            return Task.FromResult(new HttpResponseMessage(status) { Content = new StringContent(answer[3..]) });
-        }
+        var status = Enum.Parse<HttpStatusCode>(answer[..3]);
+        return StubHandler.Response(answer[3..], status);
     }
 }

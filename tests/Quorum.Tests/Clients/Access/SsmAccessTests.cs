@@ -9,7 +9,6 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Snapshots;
 using Quorum.Tests.Clients.Elasticsearch;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Clients.Access;
 
@@ -198,11 +197,12 @@ public sealed class SsmAccessTests : IDisposable
     public async Task Requests_ThatWaitTogether_ShareOneCommandAndOneReadOfThePassword()
     {
         using var node = new ScriptedNode(request => new(200, request.Path));
-        var clock = new GatedClock();
+        var gate = new TaskCompletionSource();
+        var clock = new ManualClock { OnDelay = (_, _) => gate.Task };
         using var http = new HttpMessageInvoker(new SsmAccess(_ssm, _ => Task.FromResult("i-bastion"), Options, clock));
         var gone = http.SendAsync(new(HttpMethod.Get, ScriptedNode.Nobody()), default);
         var asked = Enumerable.Range(0, 9).Select(n => http.SendAsync(new(HttpMethod.Put, $"{node.Address}{n}"), default)).ToList();
-        clock.Gate.SetResult();
+        gate.SetResult();
 
         for (var n = 0; n < asked.Count; n++) Assert.Equal($"/{n}", await (await asked[n]).Content.ReadAsStringAsync());
         Assert.Equal(HttpRequestError.ConnectionError, (await Assert.ThrowsAsync<HttpRequestException>(() => gone)).HttpRequestError);
@@ -289,15 +289,6 @@ public sealed class SsmAccessTests : IDisposable
 
     private static AmazonServiceException Refusal(string code) =>
         new("no", new IOException("names only a type"), ErrorType.Sender, code, "", System.Net.HttpStatusCode.BadRequest);
-
-    private sealed class GatedClock : IClock
-    {
-        public TaskCompletionSource Gate { get; } = new();
-
-        public DateTimeOffset Now => default;
-
-        public Task Delay(TimeSpan time, CancellationToken cancellation) => Gate.Task;
-    }
 
     [Theory]
     [InlineData("")]

@@ -39,9 +39,9 @@ public sealed class PartialNodeListTests
         async Task<IReadOnlyList<NodeInfo>> NodesAsync(string securityIndex)
         {
             var view = """{"master_node":"a","routing_table":{"indices":{".security-7":{"shards":{"0":[{"state":"?"}]}}}}}""";
-            var rescue = new Canned(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityIndex)));
+            var rescue = Canned(path => (200, path.Contains("_nodes") ? Complete : view.Replace("?", securityIndex)));
             using var http = new HttpMessageInvoker(
-                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = new Canned(_ => (status, answer)) });
+                new RescueHandler(() => Task.FromResult<HttpMessageHandler?>(rescue)) { InnerHandler = Canned(_ => (status, answer)) });
             return await ClientOf(http).NodesAsync(default);
         }
     }
@@ -50,7 +50,7 @@ public sealed class PartialNodeListTests
     public async Task Observations_WithoutTheRescueLogin_HaveNoNodesAndReportWhy()
     {
         const string why = "1 of 2 nodes failed: security_exception";
-        using var http = new HttpMessageInvoker(new Canned(path => path.Split('/') switch
+        using var http = new HttpMessageInvoker(Canned(path => path.Split('/') switch
         {
             [_, "_nodes", not "shutdown", ..] => (200, Partial),
             [_, "_cluster", "health"] => (200, """{"status":"red","number_of_nodes":2}"""),
@@ -90,12 +90,9 @@ public sealed class PartialNodeListTests
     private static ElasticsearchClient ClientOf(
         HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], Patient.Client);
 
-    private sealed class Canned(Func<string, (int Status, string Body)> answer) : HttpMessageHandler
+    private static StubHandler Canned(Func<string, (int Status, string Body)> answer) => new(request =>
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var (status, body) = answer(request.RequestUri!.AbsolutePath);
-            return Task.FromResult(new HttpResponseMessage((System.Net.HttpStatusCode)status) { Content = new StringContent(body) });
-        }
-    }
+        var (status, body) = answer(request.RequestUri!.AbsolutePath);
+        return StubHandler.Response(body, (System.Net.HttpStatusCode)status);
+    });
 }

@@ -6,7 +6,7 @@ using Quorum.Roll.Proof;
 namespace Quorum.Tests.Clients.Elasticsearch;
 
 /// <summary>Tests a write that takes effect but whose response is lost, so that Elasticsearch rejects the retry.</summary>
-public sealed class RepeatedWriteTests : HttpMessageHandler
+public sealed class RepeatedWriteTests
 {
     private static readonly TimeSpan SlowResponse = TimeSpan.FromMilliseconds(400);
 
@@ -15,7 +15,7 @@ public sealed class RepeatedWriteTests : HttpMessageHandler
     private (HttpStatusCode Status, string Type) _refusal = (HttpStatusCode.NotFound, "aliases_not_found_exception");
 
     private ElasticsearchClient Client =>
-        new(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
+        new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], new() { RoundPause = TimeSpan.Zero });
 
     [Fact]
     public async Task Aliases_RemovedTwice_AreNoFailure()
@@ -46,7 +46,7 @@ public sealed class RepeatedWriteTests : HttpMessageHandler
     {
         _refusal = (HttpStatusCode.BadRequest, "resource_already_exists_exception");
         var options = new ElasticsearchClientOptions { AttemptTimeout = SlowResponse / 4, RoundPause = TimeSpan.Zero };
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], options);
+        var client = new ElasticsearchClient(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], options);
 
         await client.CreateIndexAsync("slow", shards: 3, replicas: 1, default);
 
@@ -75,7 +75,7 @@ public sealed class RepeatedWriteTests : HttpMessageHandler
         };
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private Task<HttpResponseMessage> RespondAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
         if (path == "/") return Answer("""{"version":{"number":"9.5.3"}}""");

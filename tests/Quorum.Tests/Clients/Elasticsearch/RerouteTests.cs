@@ -3,7 +3,7 @@ using Quorum.Elasticsearch;
 namespace Quorum.Tests.Clients.Elasticsearch;
 
 /// <summary>Elasticsearch 8 logs a deprecation warning for a reroute request unless the request sets <c>metric=none</c>.</summary>
-public sealed class RerouteTests : HttpMessageHandler
+public sealed class RerouteTests
 {
     private readonly List<string> _queries = [];
     private string _version = "";
@@ -15,18 +15,18 @@ public sealed class RerouteTests : HttpMessageHandler
     public async Task Reroute_OnAVersion_HasTheMetricOnlyOnVersion8(string version, bool hasMetric)
     {
         _version = version;
-        var client = new ElasticsearchClient(new(this, disposeHandler: false), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
 
         await client.RetryFailedCopiesAsync(default);
 
         Assert.Equal([hasMetric], _queries.Select(query => query.Contains("metric=none")));
     }
 
-    protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    private HttpResponseMessage Respond(HttpRequestMessage request)
     {
         if (request.RequestUri!.AbsolutePath == "/_cluster/reroute") _queries.Add(request.RequestUri.Query);
 
         var answer = $$$"""{"acknowledged":true,"version":{"number":"{{{_version}}}"}}""";
-        return Task.FromResult(new HttpResponseMessage { Content = new StringContent(answer) });
+        return StubHandler.Response(answer);
     }
 }

@@ -92,7 +92,7 @@ public sealed class UpgradeObstaclesTests
 
     private static async Task<UpgradeObstacles> ReadAsync(int major, string? deprecations, string? features, string settings = Settings)
     {
-        using var http = new HttpMessageInvoker(new Scripted(path => path switch
+        using var http = new HttpMessageInvoker(Scripted(path => path switch
         {
             "/*,-.*/_settings" => settings,
             "/_cluster/state/metadata/.*" => "{}",
@@ -104,15 +104,12 @@ public sealed class UpgradeObstaclesTests
     }
 
     /// <summary>Null: the call is not known.</summary>
-    private sealed class Scripted(Func<string, string?> answer) : HttpMessageHandler
+    private static StubHandler Scripted(Func<string, string?> answer) => new(request =>
     {
-        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellation)
+        var text = answer(request.RequestUri!.AbsolutePath);
+        return new HttpResponseMessage(text is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
         {
-            var text = answer(request.RequestUri!.AbsolutePath);
-            return Task.FromResult(new HttpResponseMessage(text is null ? HttpStatusCode.BadRequest : HttpStatusCode.OK)
-            {
-                Content = new StringContent(text ?? """{"error":"no handler found"}""", Encoding.UTF8, "application/json"),
-            });
-        }
-    }
+            Content = new StringContent(text ?? """{"error":"no handler found"}""", Encoding.UTF8, "application/json"),
+        };
+    });
 }

@@ -5,7 +5,6 @@ using Quorum.Clients.Logs;
 using Quorum.Cluster.Slots;
 using Quorum.Rollout;
 using Quorum.Tests.Clients.Access;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Clients.Logs;
 

@@ -3,7 +3,6 @@ using Amazon.CloudWatchLogs.Model;
 using Quorum.Foundation;
 using Quorum.Logs;
 using Quorum.Tests.Clients.Access;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Clients.Logs;
 

@@ -6,7 +6,6 @@ using Quorum.Infra;
 using Quorum.Settings;
 using Quorum.Tests.Cluster;
 using Quorum.Tests.Images;
-using Quorum.Tests.Smoke;
 using static Quorum.Tests.Clients.Pricing.FakePriceList;
 
 namespace Quorum.Tests.Clients.Pricing;

@@ -1,6 +1,5 @@
 using Quorum.Foundation;
 using Quorum.Registry;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Images.Registry;
 

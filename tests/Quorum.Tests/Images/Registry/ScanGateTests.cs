@@ -2,7 +2,6 @@ using Amazon.ECR;
 using Amazon.ECR.Model;
 using Quorum.Foundation;
 using Quorum.Registry;
-using Quorum.Tests.Smoke;
 
 namespace Quorum.Tests.Images.Registry;
 
