@@ -98,11 +98,43 @@ public sealed class TaskDefinitionTests
             arn:aws:iam::000000000000:role/q-execution
             host
             {EC2}
-            {{DockerLabels={org.opencontainers.image.version=8.17.2; quorum.slot=es-a1}; DockerSecurityOptions={no-new-privileges}; Environment={{Name=QUORUM_DATA_MOUNT; Value=/usr/share/elasticsearch/data}; {Name=QUORUM_INITIAL_MASTER_NODES; Value=es-a1,es-b1,es-c1}; {Name=QUORUM_SLOT; Value=es-a1}; {Name=QUORUM_TLS_TRUST; Value=1}; {Name=cluster.name; Value=q}; {Name=cluster.routing.allocation.awareness.attributes; Value=zone}; {Name=cluster.routing.allocation.awareness.force.zone.values; Value=us-east-1a,us-east-1b,us-east-1c}; {Name=discovery.seed_hosts; Value=es-a1.q.internal,es-b1.q.internal,es-c1.q.internal}; {Name=http.port; Value=9200}; {Name=http.shutdown_grace_period; Value=10s}; {Name=node.attr.zone; Value=us-east-1a}; {Name=node.name; Value=es-a1}; {Name=path.data; Value=/usr/share/elasticsearch/data}}; HealthCheck={Command={CMD-SHELL; curl -sk -o /dev/null --max-time 5 https://localhost:9200/ || exit 1}; Interval=30; Retries=5; StartPeriod=300; Timeout=10}; Image=000000000000.dkr.ecr.us-east-1.amazonaws.com/quorum/elasticsearch@sha256:0000000000000000000000000000000000000000000000000000000000000001; LogConfiguration={LogDriver=awslogs; Options={awslogs-group=/quorum/q/elasticsearch; awslogs-region=us-east-1; awslogs-stream-prefix=es-a1}}; Memory=7168; MountPoints={{ContainerPath=/usr/share/elasticsearch/data; SourceVolume=quorum-data}}; Name=elasticsearch; Secrets={{Name=ELASTIC_PASSWORD; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/elastic-password}; {Name=QUORUM_BOOTSTRAPPED; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/bootstrapped}; {Name=QUORUM_RESCUE_USER; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/rescue-user}; {Name=QUORUM_TLS_CA; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/ca-certificate}; {Name=QUORUM_TLS_CERT; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/es-a1/certificate}; {Name=QUORUM_TLS_KEY; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/es-a1/key}}; StartTimeout=600; StopTimeout=240; Ulimits={{HardLimit=-1; Name=memlock; SoftLimit=-1}; {HardLimit=4096; Name=nproc; SoftLimit=4096}; {HardLimit=65535; Name=nofile; SoftLimit=65535}}}}
+            {{DockerLabels={org.opencontainers.image.version=8.17.2; quorum.slot=es-a1};
+              DockerSecurityOptions={no-new-privileges};
+              Environment={{Name=QUORUM_DATA_MOUNT; Value=/usr/share/elasticsearch/data};
+              {Name=QUORUM_INITIAL_MASTER_NODES; Value=es-a1,es-b1,es-c1};
+              {Name=QUORUM_SLOT; Value=es-a1};
+              {Name=QUORUM_TLS_TRUST; Value=1};
+              {Name=cluster.name; Value=q};
+              {Name=cluster.routing.allocation.awareness.attributes; Value=zone};
+              {Name=cluster.routing.allocation.awareness.force.zone.values; Value=us-east-1a,us-east-1b,us-east-1c};
+              {Name=discovery.seed_hosts; Value=es-a1.q.internal,es-b1.q.internal,es-c1.q.internal};
+              {Name=http.port; Value=9200};
+              {Name=http.shutdown_grace_period; Value=10s};
+              {Name=node.attr.zone; Value=us-east-1a};
+              {Name=node.name; Value=es-a1};
+              {Name=path.data; Value=/usr/share/elasticsearch/data}};
+              HealthCheck={Command={CMD-SHELL; curl -sk -o /dev/null --max-time 5 https://localhost:9200/ || exit 1}; Interval=30;
+              Retries=5; StartPeriod=300; Timeout=10};
+              Image=000000000000.dkr.ecr.us-east-1.amazonaws.com/quorum/elasticsearch@sha256:0000000000000000000000000000000000000000000000000000000000000001;
+              LogConfiguration={LogDriver=awslogs; Options={awslogs-group=/quorum/q/elasticsearch; awslogs-region=us-east-1;
+              awslogs-stream-prefix=es-a1}};
+              Memory=7168;
+              MountPoints={{ContainerPath=/usr/share/elasticsearch/data; SourceVolume=quorum-data}}; Name=elasticsearch;
+              Secrets={{Name=ELASTIC_PASSWORD; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/elastic-password};
+              {Name=QUORUM_BOOTSTRAPPED; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/bootstrapped};
+              {Name=QUORUM_RESCUE_USER; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/rescue-user};
+              {Name=QUORUM_TLS_CA; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/ca-certificate};
+              {Name=QUORUM_TLS_CERT; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/es-a1/certificate};
+              {Name=QUORUM_TLS_KEY; ValueFrom=arn:aws:ssm:us-east-1:000000000000:parameter/quorum/q/tls/1/es-a1/key}};
+              StartTimeout=600; StopTimeout=240;
+              Ulimits={{HardLimit=-1; Name=memlock; SoftLimit=-1};
+              {HardLimit=4096; Name=nproc; SoftLimit=4096};
+              {HardLimit=65535; Name=nofile; SoftLimit=65535}}}}
             {{Host={SourcePath=/var/lib/quorum/data}; Name=quorum-data}}
             {{Expression=attribute:quorum.slot == es-a1; Type=memberOf}}
             """;
-        Assert.Equal(expected.ReplaceLineEndings("\n"), TaskDefinitionContent.Of(Spec()).TrimEnd('\n'));
+        var unwrapped = expected.ReplaceLineEndings("\n").Replace("\n  ", " ");
+        Assert.Equal(unwrapped, TaskDefinitionContent.Of(Spec()).TrimEnd('\n'));
     }
 
     [Fact]
