@@ -20,13 +20,14 @@ internal static class FormatCheck
     public static async Task RunAsync(string root, IReadOnlyList<string> files, bool fix)
     {
         string[] verify = fix ? [] : ["--verify-no-changes"];
+        var skipped = await SkippedPathsAsync(root, files);
 
         // Skip the analyzer pass of dotnet format. It takes minutes, and the compiler has already run the analyzers on all files.
         string[][] passes = [["style", "Quorum.slnx"], ["whitespace", "--folder"]];
         var found = new List<string>();
         foreach (var pass in passes)
         {
-            var (exit, output) = await DotNet.RunAsync(root, ["format", .. pass, .. verify, "--include", .. files]);
+            var (exit, output) = await DotNet.RunAsync(root, ["format", .. pass, .. verify, "--exclude", .. skipped]);
             if (exit != 0) found.Add(output.Trim());
         }
 
@@ -34,16 +35,29 @@ internal static class FormatCheck
             throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", "./build.sh TestFormat --fix");
     }
 
+    /// <summary>
+    /// Returns everything that must not be checked. A list of the files to check would be too long for a command line on Windows.
+    /// </summary>
+    private static async Task<List<string>> SkippedPathsAsync(string root, IReadOnlyList<string> files)
+    {
+        var tracked = await FilesFromGitAsync(root, "ls-files");
+        var ignored = await PathsFromGitAsync(root, "ls-files", "--others", "--ignored", "--exclude-standard", "--directory");
+        return [".git/", .. tracked.Except(files), .. ignored];
+    }
+
+    private static Task<IEnumerable<string>> FilesFromGitAsync(string root, params string[] command) =>
+        PathsFromGitAsync(root, [.. command, "--", "*.cs"]);
+
     // Call git directly: this code must run on Nuke 8.0 and 10.1, whose git wrappers have different signatures.
-    private static async Task<IEnumerable<string>> FilesFromGitAsync(string root, params string[] command)
+    private static async Task<IEnumerable<string>> PathsFromGitAsync(string root, params string[] command)
     {
         try
         {
-            var (exit, output) = await DotNet.RunToolAsync("git", root, ["-c", "core.quotePath=false", .. command, "--", "*.cs"]);
+            var (exit, output) = await DotNet.RunToolAsync("git", root, ["-c", "core.quotePath=false", .. command]);
             if (exit != 0) throw new StageException($"git cannot compare this clone with {Since}.", "git fetch --unshallow");
 
-            // Keep only file names, because the output also contains git's warnings.
-            return output.Split(Environment.NewLine).Where(line => File.Exists(Path.Combine(root, line)));
+            // Keep only paths, because the output also contains git's warnings.
+            return output.Split(Environment.NewLine).Where(line => line != "" && Path.Exists(Path.Combine(root, line)));
         }
         catch (Win32Exception error)
         {

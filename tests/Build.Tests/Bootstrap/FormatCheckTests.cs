@@ -20,6 +20,8 @@ public sealed class FormatCheckTests
         await GitAsync(copy, "tag", "--no-sign", "4be3468");
         copy.Write("code/Changed.cs", "class   Changed;\n");
         copy.Write("code/Größe.cs", "class   Size;\n");
+        copy.Write("code/.gitignore", "scratch/\n");
+        copy.Write("code/scratch/Ignored.cs", "class   Ignored;\n");
 
         var run = await copy.RunAsync("TestFormat");
 
@@ -27,6 +29,7 @@ public sealed class FormatCheckTests
         Assert.Contains("Changed.cs", run.All);
         Assert.Contains("Größe.cs", run.All);
         Assert.DoesNotContain("Old.cs", run.All);
+        Assert.DoesNotContain("Ignored.cs", run.All);
         Assert.NotEqual(0, run.ExitCode);
     }
 
