@@ -4,6 +4,7 @@ using Quorum.Cluster;
 using Quorum.Foundation;
 using Quorum.Rehearsal.Running;
 using Quorum.Rehearsal.Scenarios;
+using Quorum.Running;
 using Quorum.Workshop.Testing;
 
 namespace Quorum.Workshop;
@@ -40,7 +41,7 @@ public interface IRehearse : IStage
             var options = Options();
             if (Interruptions is not null)
             {
-                await InterruptAsync(Interruptions, run.Cancellation);
+                await InterruptAsync(Interruptions, run);
                 return;
             }
             if (FromLive)
@@ -50,14 +51,14 @@ public interface IRehearse : IStage
             }
             var report = await Session.ProgressAsync(progress => RehearsalRunner.RunAsync(options, progress, run.Cancellation));
             Console.WriteLine(string.Join(Environment.NewLine, (IEnumerable<string>)[.. report.Timeline, report.ToString()]));
-            if (report.Passed && !ChoosesRolls) await InterruptAsync("all", run.Cancellation);
+            if (report.Passed && !ChoosesRolls) await InterruptAsync("all", run);
             if (report.Passed) return;
             Session.ExitCode = report.ExitCode;
             throw new StageException(
                 $"{report.Failures.Count} rehearsals failed.", "each FAILED line above shows the seed and the command to replay it");
         }));
 
-    private Task InterruptAsync(string choice, CancellationToken cancellation)
+    private Task InterruptAsync(string choice, CommandRun run)
     {
         var testRun = new TestRun(RootDirectory, ".Interruptions", WorkshopCommands.Say)
         {
@@ -65,7 +66,7 @@ public interface IRehearse : IStage
             Variables = { ["QUORUM_INTERRUPTIONS"] = choice },
             Ended = situation => WorkshopCommands.Say($"{situation.End} in {situation.Seconds:0} s: {situation.Name}"),
         };
-        return Session.RunAndReportAsync(testRun, test => test.IsInterruptionTest, Testing.TestPart.Whole, cancellation);
+        return Session.RunAndReportAsync(testRun, test => test.IsInterruptionTest, Testing.TestPart.Whole, run);
     }
 
     private RehearsalOptions Options()

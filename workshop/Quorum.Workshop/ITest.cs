@@ -56,7 +56,7 @@ public interface ITest : IStage
             RepeatsFailures = tiers is [Tier.Test] && TestName is null && part.Number == 1,
             Precompiles = tiers is not [Tier.Test] && !part.IsAShare,
         };
-        return Session.RunAndReportAsync(run, IsChosen, part, command.Cancellation);
+        return Session.RunAndReportAsync(run, IsChosen, part, command);
 
         bool IsChosen(TestCase test) =>
             test.Trial is null && (TestName is null ? IsInTheTiers(test) : test.DisplayName.Contains(TestName));

@@ -10,6 +10,8 @@ namespace Quorum.Workshop;
 /// <summary>Runs the workshop's targets as commands. None of them changes a cluster.</summary>
 internal static class WorkshopCommands
 {
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(15);
+
     /// <summary>Runs a target without overwriting the previous run's report.</summary>
     public static Task ShowAsync(this BuildSession session, string name, Func<CommandRun, Task> show) =>
         session.RunAsync(new Shown(name, show));
@@ -24,16 +26,24 @@ internal static class WorkshopCommands
     /// <param name="part">The part of the selected tests that this job runs. Other jobs run the remaining parts.</param>
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public static async Task RunAndReportAsync(
-        this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CancellationToken cancellation)
+        this BuildSession session, TestRun run, Func<TestCase, bool> isChosen, TestPart part, CommandRun command)
     {
-        var all = await run.ListAsync(cancellation);
+        var all = await run.ListAsync(command.Cancellation);
         var chosen = part.Of(all.FindAll(each => isChosen(each.Test)), each => each.Test);
         if (run.RepeatsFailures) chosen = [.. chosen.Union(run.FailuresAmong(all))];
-        var report = await run.RunAsync(chosen, cancellation);
+        var report = await RunWithProgressAsync(run, chosen, command);
 
         session.PrintLast($"The seed of the samples: {SampleSeed.Variable}={SampleSeed.Value}");
         foreach (var line in report.Lines) session.PrintLast(line);
         report.RequireSuccess();
+    }
+
+    private static async Task<TestReport> RunWithProgressAsync(TestRun run, List<(TestProgram, TestCase)> chosen, CommandRun command)
+    {
+        await using var timer = new Timer(_ => ShowCount(), null, TimeSpan.Zero, ProgressInterval);
+        return await run.RunAsync(chosen, command.Cancellation);
+
+        void ShowCount() => command.Progress.Report(StageProgress.Notice("tests", $"{run.Done} of {chosen.Count} done"));
     }
 
     private sealed record Shown(string Target, Func<CommandRun, Task> Show) : View

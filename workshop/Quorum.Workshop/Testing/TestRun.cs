@@ -40,6 +40,9 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>Called as soon as each test result is available.</summary>
     public Action<TestResult>? Ended { get; init; }
 
+    /// <summary>How many tests have a result so far.</summary>
+    public int Done => _results.Select(result => result.Case).OfType<TestCase>().Distinct().Count();
+
     /// <summary>Compiles the tests, and lists them.</summary>
     /// <exception cref="StageException">The tests do not compile, or a test is not in exactly one tier.</exception>
     public async Task<List<(TestProgram Program, TestCase Test)>> ListAsync(CancellationToken cancellation)
