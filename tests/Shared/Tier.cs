@@ -5,6 +5,9 @@ internal static class Tier
 {
     public const string Name = "Tier";
 
+    /// <summary>If this environment variable is 1, a run of a whole project is not limited to the tier Test.</summary>
+    public const string AllVariable = "QUORUM_ALL_TIERS";
+
     public const string Test = "Test";
 
     /// <summary>The tier of tests that are too slow for <c>Test</c>, but that CI runs for every commit.</summary>

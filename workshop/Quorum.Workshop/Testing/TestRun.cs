@@ -35,7 +35,11 @@ internal sealed class TestRun(string root, string label, Action<string> say)
     /// <summary>Whether the run also includes the previously failed cases from <see cref="FailedBefore"/>.</summary>
     public bool RepeatsFailures { get; init; }
 
-    public Dictionary<string, string> Variables { get; } = new() { [SampleSeed.Variable] = $"{SampleSeed.Value}" };
+    public Dictionary<string, string> Variables { get; } = new()
+    {
+        [SampleSeed.Variable] = $"{SampleSeed.Value}",
+        [Tier.AllVariable] = "1",
+    };
 
     /// <summary>Called as soon as each test result is available.</summary>
     public Action<TestResult>? Ended { get; init; }
