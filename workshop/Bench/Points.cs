@@ -8,6 +8,7 @@ internal static class Points
         ["first-cluster"] = FirstCluster.RunAsync,
         ["deploy"] = Deployments.RunAsync,
         ["roll"] = Rolls.RunAsync,
+        ["restart-loops"] = RestartLoops.RunAsync,
         ["move"] = Moves.RunAsync,
         ["access"] = AccessMethods.RunAsync,
         ["tests"] = Suite.RunAsync,

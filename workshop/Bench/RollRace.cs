@@ -17,6 +17,19 @@ internal sealed class RollRace(Lab lab)
 
     private int _rolls;
 
+    /// <returns>A cluster of six nodes with security, or the reason why this machine cannot run the comparison.</returns>
+    public static async Task<(Shape? Shape, string WhyNot)> FindShapeAsync(Shell shell)
+    {
+        var (image, whyNot) = await BaseImage.FindAsync(shell);
+        if (image is null) return (null, whyNot);
+        if (!image.HasSecurity) return (null, "the Docker engine has no Elasticsearch image with security");
+        if (await shell.WhyNotAsync("aws", "--version") is { } missing) return (null, missing);
+
+        var sixNodes = Shape.Empty.With(
+            ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image.Version}"), ("AllowVersions", BaseImage.AllowedVersions));
+        return (sixNodes, "");
+    }
+
     /// <returns>The duration of the first deployment, in seconds.</returns>
     public async Task<double> DeployAsync()
     {
@@ -48,7 +61,7 @@ internal sealed class RollRace(Lab lab)
         return new(sets, seen.Proof!);
     }
 
-    private async Task UntilGreenAsync()
+    public async Task UntilGreenAsync()
     {
         lab.Begin(RunLimit);
         var health = await (await lab.ClientAsync()).WaitAsync(

@@ -10,16 +10,13 @@ internal static class Rolls
 
     public static async Task RunAsync(Measurements bench)
     {
-        var (image, whyNot) = await BaseImage.FindAsync(bench.Shell);
-        if (image is { HasSecurity: false }) (image, whyNot) = (null, "the Docker engine has no Elasticsearch image with security");
-        if ((image is null ? whyNot : await bench.Shell.WhyNotAsync("aws", "--version")) is { } missing)
+        var (sixNodes, whyNot) = await RollRace.FindShapeAsync(bench.Shell);
+        if (sixNodes is null)
         {
-            bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = missing });
+            bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = whyNot });
             return;
         }
         var compose = await bench.ComposeAsync();
-        var sixNodes = Shape.Empty.With(
-            ("SlotsPerZone", "2"), ("ElasticsearchVersion", $"{image!.Version}"), ("AllowVersions", BaseImage.AllowedVersions));
         await using var lab = await Lab.OpenAsync(sixNodes, Place.Real);
         var race = new RollRace(lab);
         bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });

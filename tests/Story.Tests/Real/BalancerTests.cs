@@ -11,7 +11,6 @@ internal static class BalancerTests
     public static readonly IReadOnlyList<EndToEndTest> All =
     [
         new("behind-balancer", "six nodes, and a load balancer that passes connections on to them", FirstAsync),
-        new("careless-behind-balancer", "restarts by a loop, for comparison: the balancer's clients notice", ScriptedRoll.CarelessAsync),
         new("roll-behind-balancer", "a configuration change is rolled: no request through the load balancer is refused or cut", RollAsync),
     ];
 

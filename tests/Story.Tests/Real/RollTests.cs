@@ -17,10 +17,6 @@ internal static class RollTests
         new("config-roll",
             "a configuration change is rolled: nothing lost, never red, one zone at a time, write gap < 5 s; path.data in it moves no node",
             ConfigRollAsync),
-        new("careless", "the same restarts by a loop that takes the next node when the last one has joined, for comparison",
-            ScriptedRoll.CarelessAsync),
-        new("by-script", "the same restarts, one node at a time by Elasticsearch's own steps and the AWS CLI, for comparison",
-            ScriptedRoll.CarefulAsync),
     ];
 
     public static readonly IReadOnlyList<EndToEndTest> Upgrade8 =

@@ -15,7 +15,14 @@ internal static class MoveTests
     private const string BoostWarning = "Parameter [boost] on field [title] is deprecated and has no effect";
 
     public static readonly IReadOnlyList<EndToEndTest> Into8 = Sequence("7.17.29", "7.17-8.19", firstSeed: 1000, BoostWarning);
-    public static readonly IReadOnlyList<EndToEndTest> Into9 = Sequence("8.17.2", "8.17-9.5", firstSeed: 2000);
+
+    public static readonly IReadOnlyList<EndToEndTest> Into9 =
+    [
+        .. Sequence("8.17.2", "8.17-9.5", firstSeed: 2000),
+        // Bench checks and times the same move from 7.17 into 8.19.
+        Trial("move-million-8.17-9.5", "a million documents move beside a writer, and each is as it was written",
+            lab => WithOldNodeAsync(lab, "8.17.2", async (old, here) => new((await new TimedMove(lab, old, here).ShopAsync()).Saw))),
+    ];
 
     private static EndToEndTest[] Sequence(string from, string pair, int firstSeed, string? plantedWarning = null) =>
     [
@@ -32,8 +39,6 @@ internal static class MoveTests
             plantedWarning),
         Trial($"move-refusals-{pair}", "what cannot come is named, and a write after the last snapshot is found",
             lab => WithOldNodeAsync(lab, from, (old, here) => RefusalsAsync(lab, old, here))),
-        Trial($"move-million-{pair}", "a million documents move beside a writer, and each is as it was written",
-            lab => WithOldNodeAsync(lab, from, async (old, here) => new((await new TimedMove(lab, old, here).ShopAsync()).Saw))),
     ];
 
     private static async Task<EndToEndResult> DeployAsync(Lab lab)
