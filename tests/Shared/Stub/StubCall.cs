@@ -6,16 +6,14 @@ namespace Quorum.Testing;
 /// <summary>One run of a <see cref="StubProgram"/>. The process exits when the test's handler returns.</summary>
 internal sealed class StubCall
 {
-    private readonly BinaryReader _fromStub;
-    private readonly BinaryWriter _toStub;
+    private readonly StubChannel _stub;
 
-    public StubCall(BinaryReader fromStub, BinaryWriter toStub)
+    public StubCall(StubChannel stub)
     {
-        _fromStub = fromStub;
-        _toStub = toStub;
-        Folder = fromStub.ReadString();
-        for (var left = fromStub.ReadInt32(); left > 0; left--) Arguments.Add(fromStub.ReadString());
-        for (var left = fromStub.ReadInt32(); left > 0; left--) Variables.Add(fromStub.ReadString(), fromStub.ReadString());
+        _stub = stub;
+        Folder = stub.Read();
+        for (var left = int.Parse(stub.Read()); left > 0; left--) Arguments.Add(stub.Read());
+        while (stub.Read().Split('=', 2) is [var name, var value]) Variables[name] = value;
     }
 
     public string Folder { get; }
@@ -38,19 +36,19 @@ internal sealed class StubCall
 
     public byte[] ReadInput()
     {
-        _toStub.Write((byte)StubRequest.ReadInput);
-        return _fromStub.ReadBytes(_fromStub.ReadInt32());
+        Send(StubRequest.ReadInput);
+        return Convert.FromBase64String(_stub.Read());
     }
 
     /// <summary>Returns how often the process has received SIGINT. Before the first call, that signal terminates the process.</summary>
     public int CountInterrupts()
     {
-        _toStub.Write((byte)StubRequest.CountInterrupts);
-        return _fromStub.ReadInt32();
+        Send(StubRequest.CountInterrupts);
+        return int.Parse(_stub.Read());
     }
 
     /// <summary>Keeps the process running until it is killed.</summary>
-    public void Hang() => _fromStub.BaseStream.CopyTo(Stream.Null);
+    public void Hang() => _stub.WaitUntilClosed();
 
     /// <summary>Lets another program answer, in the same folder and with the same variables.</summary>
     public void Forward(string program, IEnumerable<string> arguments)
@@ -72,17 +70,8 @@ internal sealed class StubCall
         ExitCode = process.ExitCode;
     }
 
-    public void Exit()
-    {
-        _toStub.Write((byte)StubRequest.Exit);
-        _toStub.Write(ExitCode);
-    }
+    public void Exit() => Send(StubRequest.Exit, $"{ExitCode}");
 
-    private void Send(StubRequest request, string text)
-    {
-        var bytes = Encoding.UTF8.GetBytes(text);
-        _toStub.Write((byte)request);
-        _toStub.Write(bytes.Length);
-        _toStub.Write(bytes);
-    }
+    // Without the size, bash would read a long argument one byte at a time.
+    private void Send(string request, string argument = "") => _stub.Write(request, $"{Encoding.UTF8.GetByteCount(argument)}", argument);
 }

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Quorum.Testing;
 
@@ -18,54 +19,41 @@ internal static class StubMain
         socket.Connect(IPAddress.Loopback, int.Parse(address[0]));
         using var stream = new NetworkStream(socket);
 
-        var toTest = new BinaryWriter(new BufferedStream(stream));
-        toTest.Write(address[1]);
-        SendCall(toTest, arguments);
-        return Serve(new(stream), toTest);
+        var test = new StubChannel(stream);
+        test.Write([address[1], Environment.CurrentDirectory, $"{arguments.Length}", .. arguments]);
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables()) test.Write($"{variable.Key}={variable.Value}");
+        test.Write("");
+        return Serve(test);
     }
 
-    private static void SendCall(BinaryWriter toTest, string[] arguments)
-    {
-        toTest.Write(Environment.CurrentDirectory);
-        toTest.Write(arguments.Length);
-        foreach (var argument in arguments) toTest.Write(argument);
-
-        var variables = Environment.GetEnvironmentVariables();
-        toTest.Write(variables.Count);
-        foreach (DictionaryEntry variable in variables)
-        {
-            toTest.Write($"{variable.Key}");
-            toTest.Write($"{variable.Value}");
-        }
-        toTest.Flush();
-    }
-
-    private static int Serve(BinaryReader fromTest, BinaryWriter toTest)
+    private static int Serve(StubChannel test)
     {
         var interrupts = 0;
         PosixSignalRegistration? handler = null;
         while (true)
         {
-            switch ((StubRequest)fromTest.ReadByte())
+            var request = test.Read();
+            test.Read(); // Only the script needs the size of the argument.
+            var argument = test.Read();
+            switch (request)
             {
                 case StubRequest.Print:
-                    Console.OpenStandardOutput().Write(fromTest.ReadBytes(fromTest.ReadInt32()));
+                    Console.OpenStandardOutput().Write(Encoding.UTF8.GetBytes(argument));
                     break;
                 case StubRequest.PrintError:
-                    Console.OpenStandardError().Write(fromTest.ReadBytes(fromTest.ReadInt32()));
+                    Console.OpenStandardError().Write(Encoding.UTF8.GetBytes(argument));
                     break;
                 case StubRequest.ReadInput:
-                    SendInput(toTest);
+                    SendInput(test);
                     break;
                 case StubRequest.CountInterrupts:
                     handler ??= PosixSignalRegistration.Create(PosixSignal.SIGINT, Count);
-                    toTest.Write(Volatile.Read(ref interrupts));
+                    test.Write($"{Volatile.Read(ref interrupts)}");
                     break;
                 case StubRequest.Exit:
                     handler?.Dispose();
-                    return fromTest.ReadInt32();
+                    return int.Parse(argument);
             }
-            toTest.Flush();
         }
 
         void Count(PosixSignalContext signal)
@@ -75,11 +63,10 @@ internal static class StubMain
         }
     }
 
-    private static void SendInput(BinaryWriter toTest)
+    private static void SendInput(StubChannel test)
     {
         using var input = new MemoryStream();
         Console.OpenStandardInput().CopyTo(input);
-        toTest.Write((int)input.Length);
-        toTest.Write(input.ToArray());
+        test.Write(Convert.ToBase64String(input.ToArray()));
     }
 }

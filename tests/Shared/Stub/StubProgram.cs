@@ -24,13 +24,18 @@ internal sealed class StubProgram : IDisposable
     static StubProgram() => Environment.SetEnvironmentVariable(
         "DOTNET_ROOT", Path.GetFullPath("../../..", RuntimeEnvironment.GetRuntimeDirectory()));
 
-    public StubProgram(string folder, string name, Action<StubCall> answer)
+    /// <param name="startsOften">Whether Linux gets the quicker script. The other stubs keep the executable tested there.</param>
+    public StubProgram(string folder, string name, Action<StubCall> answer, bool startsOften = false)
     {
         _answer = answer;
         Executable = Path.Combine(folder, name + Extension);
         File.Copy(Path.Combine(AppContext.BaseDirectory, "Stub" + Extension), Executable);
         foreach (var file in (string[])["Stub.dll", "Stub.runtimeconfig.json"])
             File.Copy(Path.Combine(AppContext.BaseDirectory, file), Path.Combine(folder, file));
+
+        // Overwriting the executable keeps its permissions.
+        if (startsOften && OperatingSystem.IsLinux() && File.Exists(StubScript.Shell))
+            File.WriteAllText(Executable, StubScript.Text.ReplaceLineEndings("\n"));
 
         _listener.Start();
         var port = ((IPEndPoint)_listener.LocalEndpoint).Port;
@@ -71,10 +76,10 @@ internal sealed class StubProgram : IDisposable
         try
         {
             client.NoDelay = true;
-            var fromStub = new BinaryReader(client.GetStream());
-            if (fromStub.ReadString() != _token) return;
+            var stub = new StubChannel(client.GetStream());
+            if (stub.Read() != _token) return;
 
-            var call = new StubCall(fromStub, new(client.GetStream()));
+            var call = new StubCall(stub);
             _answer(call);
             call.Exit();
         }
