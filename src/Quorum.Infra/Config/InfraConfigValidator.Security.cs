@@ -1,0 +1,69 @@
+namespace Quorum.Infra.Config;
+
+// Validates the options for certificates, encryption and IAM.
+internal static partial class InfraConfigValidator
+{
+    internal const string KeyArn = @"^arn:aws[a-z-]*:kms:[a-z0-9-]+:[0-9]{12}:key/[A-Za-z0-9-]+\z";
+    internal const string PolicyArn = @"^arn:aws[a-z-]*:iam::([0-9]{12}|aws):policy/[A-Za-z0-9_+=,.@/-]{1,512}\z";
+
+    private const string GitHubName = @"^[A-Za-z0-9._/-]{1,255}\z";
+
+    private static IEnumerable<Rule> HttpsCertificate(InfraConfig config)
+    {
+        var https = config.HttpsCertificate;
+
+        // Hide a PEM value, because a user may paste the certificate and its private key by mistake.
+        var shown = https.Contains("-----", StringComparison.Ordinal) ? "(secret)" : https;
+        yield return new(
+            https == "" || Is(https, @"^/[A-Za-z0-9_./-]{0,126}[A-Za-z0-9_.-]\z"),
+            "httpsCertificate", shown,
+            $"the name of an SSM parameter of up to 128 characters, e.g. {config.ParameterPath}/https, "
+                + "or /aws/reference/secretsmanager/NAME for a secret");
+        yield return new(
+            !Is(https, "^/quorum/[^/]+/(keystore|logins|roll|tls|users)/"),
+            "httpsCertificate", https,
+            $"a different SSM path, e.g. {config.ParameterPath}/https, "
+                + "because Quorum manages the subfolders keystore, logins, roll, tls and users");
+    }
+
+    private static IEnumerable<Rule> KmsKey(InfraConfig config)
+    {
+        var key = config.KmsKey;
+        var isArn = Is(key, KeyArn);
+
+        // Check early. AWS would reject a key, topic or policy from another region or account only midway through a deployment.
+        yield return new(
+            !isArn || PartOf(key, ArnRegion) == config.Region,
+            "kmsKey", key,
+            $"a key in {config.Region}, because the KMS key must be in the same region as the cluster's volumes");
+    }
+
+    private static IEnumerable<Rule> PermissionsBoundary(InfraConfig config)
+    {
+        var boundary = config.PermissionsBoundary;
+        var isArn = Is(boundary, PolicyArn);
+        yield return new(
+            !isArn || PartOf(boundary, ArnAccount) == "aws" || PartOf(boundary, ArnAccount) == config.AccountId,
+            "permissionsBoundary", boundary,
+            $"a policy in account {config.AccountId}, or an AWS-managed policy");
+    }
+
+    private static IEnumerable<Rule> GitHub(InfraConfig config)
+    {
+        if (config.GitHubRepository == "") yield break;
+
+        yield return new(
+            Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
+            "gitHubRepository", config.GitHubRepository,
+            "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
+                + "to find the two IDs, run gh api repos/OWNER/NAME --jq '[.owner.id,.id]'");
+        yield return new(
+            Is(config.GitHubEnvironment, GitHubName),
+            "gitHubEnvironment", config.GitHubEnvironment,
+            "the name of a GitHub environment, e.g. production");
+        yield return new(
+            Is(config.GitHubBranch, GitHubName),
+            "gitHubBranch", config.GitHubBranch,
+            "the name of a branch, e.g. main");
+    }
+}

@@ -1,0 +1,60 @@
+using Quorum.Clients.Access;
+using Quorum.Foundation;
+using Quorum.Running;
+using Quorum.Secrets;
+
+using static Quorum.Status.DiagnosisText;
+
+namespace Quorum.Status;
+
+/// <summary>The part of the <see cref="Diagnosis"/> that covers expiring certificates and unfinished rotations.</summary>
+internal static class CertificateProblems
+{
+    private const string CertificatePage = "expired-certificate";
+
+    public static DiagnosedProblem? Expired(Symptoms seen)
+    {
+        const string name = "certificate-expired";
+        if (seen.Expired is var (what, nextStep))
+        {
+            var why = "clients and nodes reject an expired certificate, and a node gets a new certificate only when it restarts";
+            return new(name, what, why, nextStep, CertificatePage) { IsLasting = true };
+        }
+
+        if (!CertificateCheck.ReportsExpiry(seen.WhyUnreachable)) return null;
+
+        return new(name, "a certificate has expired", seen.WhyUnreachable, Advice.RenewCertificates, CertificatePage) { IsLasting = true };
+    }
+
+    public static DiagnosedProblem? Rotating(Symptoms seen)
+    {
+        if (seen.Rotation is null) return null;
+
+        var why = "RotateSecrets has begun to replace the cluster's CA; until it finishes, nodes may still trust the previous CA";
+        return new("rotating", "a rotation is not finished", why, ToFinishRotation(seen), CertificatePage);
+    }
+
+    private static Remedy ToFinishRotation(Symptoms seen)
+    {
+        if (seen.Rotation != RotationStep.Trust) return $"to finish the rotation, run {Advice.RotateSecrets}";
+
+        return $"restart the applications that use the cluster, so that they load the new CA certificate, "
+            + $"then run {Advice.RotateSecrets.With("--clients-restarted")}";
+    }
+
+    public static DiagnosedProblem? PreviousCa(Symptoms seen)
+    {
+        if (seen.WithPreviousCa is []) return null;
+
+        var what = $"a previous CA is still trusted by {Listed(seen.WithPreviousCa)}";
+        var why = "a node reads the CAs only when it starts, and these nodes have not restarted since the previous CA was removed";
+        return new("former-ca", what, why, $"to restart these nodes, run {Advice.Deploy}", CertificatePage);
+    }
+
+    public static DiagnosedProblem? Expiring(Symptoms seen)
+    {
+        if (seen.Expiring is null || seen.Expired is not null) return null;
+
+        return new("certificate", "a certificate expires soon", seen.Expiring, Advice.Deploy, CertificatePage);
+    }
+}

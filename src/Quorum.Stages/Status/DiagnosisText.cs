@@ -1,0 +1,17 @@
+using Quorum.Foundation;
+
+namespace Quorum.Status;
+
+/// <summary>The wording that the parts of the <see cref="Diagnosis"/> share.</summary>
+internal static class DiagnosisText
+{
+    public const string SlotPage = "slot-will-not-start";
+
+    private const int Shown = 8;
+
+    public static Remedy WaitAndCheck => $"wait, then run {Advice.Status}";
+
+    public static string Names(IEnumerable<SlotSymptoms> slots) => Listed(slots.Select(slot => slot.Name));
+
+    public static string Listed(IEnumerable<string> names) => Words.List(names, Shown);
+}

@@ -1,0 +1,98 @@
+using Quorum.Foundation;
+using Quorum.Running;
+
+using static Quorum.Status.DiagnosisText;
+
+namespace Quorum.Status;
+
+/// <summary>The part of the <see cref="Diagnosis"/> that covers the election of a master, and which cluster the nodes belong to.</summary>
+internal static class MembershipProblems
+{
+    private const string Restored = "restored";
+
+    public static DiagnosedProblem? PartialResponse(Symptoms seen)
+    {
+        if (seen.Partial is null) return null;
+
+        var securityLost = seen.Members == seen.Slots.Count ? ShardProblems.SecurityLost(seen) : null;
+        if (securityLost is not null) return securityLost;
+
+        if (seen.Partial.Contains("security_exception", StringComparison.Ordinal))
+        {
+            var refused = "some nodes refuse the login, which happens while the security index is unavailable";
+            Remedy remedy = $"log in to AWS as an administrator, so that Quorum can use its rescue login "
+                + $"(a file realm user that works without that index), and run {Advice.Status}";
+            return new("login-refused", refused, seen.Partial, remedy, "red");
+        }
+
+        var what = "some nodes are in the cluster, but do not respond";
+        return new("partial-answer", what, seen.Partial, WaitAndCheck, SlotPage);
+    }
+
+    public static DiagnosedProblem? MastersDeleted(Symptoms seen)
+    {
+        var strangers = SlotsWithForeignData(seen);
+        if (seen.FormedAs is not null || strangers.Count == 0) return null;
+
+        var what = $"the data on {Listed(strangers.Select(Volume))} belongs to an earlier cluster with UUID {strangers[0].DataOf}";
+        var why = "the masters started on empty volumes and got a different cluster UUID, so the nodes with the old data cannot join them";
+        return new("earlier-cluster", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
+    }
+
+    public static DiagnosedProblem? QuorumLost(Symptoms seen)
+    {
+        if (seen.FormedAs is null || seen.Uuid is not null) return null;
+
+        var masters = seen.Slots.Where(slot => slot.IsMasterEligible).ToList();
+        var lost = masters.FindAll(slot => slot.IsEmpty || HasForeignData(slot, seen));
+        if (lost.Count * 2 <= masters.Count) return null;
+
+        var what = "the quorum is permanently lost";
+        var why = $"{lost.Count} of {masters.Count} masters no longer have this cluster's data ({Names(lost)}), "
+            + "so no master can be elected";
+        return new("quorum-lost", what, why, ToANewCluster(seen), "quorum-lost") { IsLasting = true };
+    }
+
+    private static Remedy ToANewCluster(Symptoms seen)
+    {
+        const string file = $".nuke/parameters.{Restored}.json";
+        var deploy = Advice.Deploy.With("--profile", Restored);
+        var restore = Advice.To("RestoreData").With("--profile", Restored).With("--restore-from", seen.ClusterName);
+        return $"keep the volumes as a last resort, and restore a snapshot into a separate cluster: copy {seen.ParameterFile} to {file}, "
+            + $"set ClusterName to {seen.ClusterName}-2 in {file}, run {deploy}, then run {restore}";
+    }
+
+    public static DiagnosedProblem? OtherClustersData(Symptoms seen)
+    {
+        var slot = SlotsWithForeignData(seen).FirstOrDefault();
+        if (seen.Uuid is null || slot is null) return null;
+
+        var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}";
+        var wipe = Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name);
+        Remedy remedy = $"if you may need that data, take an EBS snapshot first; to delete the data, run {wipe}";
+        return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true };
+    }
+
+    public static DiagnosedProblem? NoMaster(Symptoms seen)
+    {
+        if (seen.Uuid is not null) return null;
+
+        Remedy remedy =
+            $"to look for errors in the master election, run {Advice.Logs}; if no node responds at all, "
+                + $"also check the connection from this machine to the nodes";
+        return new("no-master", "the slots are running, but no master responds", seen.WhyUnreachable, remedy, SlotPage);
+    }
+
+    /// <summary>Returns true for a slot that is outside the cluster and holds another cluster's data.</summary>
+    private static bool HasForeignData(SlotSymptoms slot, Symptoms seen)
+    {
+        var ours = seen.FormedAs ?? seen.Uuid;
+        if (ours is null || slot.DataOf is null) return false;
+
+        return slot.State != SlotState.In && slot.DataOf != ours;
+    }
+
+    private static List<SlotSymptoms> SlotsWithForeignData(Symptoms seen) => [.. seen.Slots.Where(slot => HasForeignData(slot, seen))];
+
+    private static string Volume(SlotSymptoms slot) => $"{slot.Name}-data";
+}
