@@ -34,7 +34,7 @@ internal sealed class MoveReader(ElasticsearchClient client, RestoreSource sourc
     }
 
     private static IEnumerable<string> CompleteIndices(SnapshotContent snapshot) =>
-        snapshot.State is "SUCCESS" or "PARTIAL" ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
+        snapshot.IsRestorable ? snapshot.Indices.Except(snapshot.Failures.Select(failure => failure.Index)) : [];
 
     private async Task<IReadOnlyList<SnapshotContent>> ListAsync()
     {

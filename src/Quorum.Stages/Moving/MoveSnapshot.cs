@@ -15,7 +15,7 @@ internal static class MoveSnapshot
 
     public static SnapshotContent Choose(IEnumerable<SnapshotContent> all, MoveRequest request)
     {
-        var finished = all.Where(each => each.State is "SUCCESS" or "PARTIAL").OrderByDescending(each => each.StartTimeInMillis).ToList();
+        var finished = all.Where(each => each.IsRestorable).OrderByDescending(each => each.StartTimeInMillis).ToList();
         var meant = finished.FindAll(each => request.Snapshot is null || each.Snapshot == request.Snapshot);
         if (meant.Count == 0)
         {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Snapshots.Choice;
@@ -110,7 +111,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
     {
         var heads = await FullSnapshots.NewestHeadsAsync(client, goal.Name, cancellation);
         var newest = await heads.FirstOrDefaultAsync(each => !FullSnapshots.IsScratch(each.Snapshot), cancellation);
-        if (newest is not { IsRunning: true }) return newest is { State: "PARTIAL" } ? newest.Snapshot : null;
+        if (newest is not { IsRunning: true }) return newest is { State: SnapshotStates.Partial } ? newest.Snapshot : null;
 
         var running = await client.RunningSnapshotsAsync(cancellation);
         return running.Any(each => each.Name == newest.Snapshot && each.HasFailures) ? newest.Snapshot : null;
@@ -176,7 +177,7 @@ public sealed class ClusterSnapshots(ElasticsearchClient client, RepositoryGoal 
         ? taken
         : throw new StageException(
             $"Snapshot {goal.Name}/{taken.Snapshot} finished as {taken.State}: {taken.FailedShards} of {taken.Shards} shards failed."
-                + (taken.State == "PARTIAL"
+                + (taken.State == SnapshotStates.Partial
                     ? $" Shards of {RestoreSelection.Listed(taken.Incomplete)} are missing from it; all other indices are saved."
                     : ""),
             $"find out why a shard is missing with {Advice.Status}\n"

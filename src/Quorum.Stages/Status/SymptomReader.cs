@@ -294,7 +294,7 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
         {
             var catalogue = await SnapshotCatalogue.ListAsync(client, RepositoryGoal.DefaultName, cancellation);
             var newestFirst = catalogue.All.Reverse();
-            await catalogue.FirstAsync(newestFirst, each => each is { State: "SUCCESS", FeatureStates.Count: > 0 }, cancellation);
+            await catalogue.FirstAsync(newestFirst, each => each is { IsSuccessful: true, FeatureStates.Count: > 0 }, cancellation);
             snapshots = catalogue.All;
         }
         catch (ElasticsearchException)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Quorum.Clients.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
@@ -168,13 +169,13 @@ public sealed record SnapshotInfo(string Repository, string Snapshot, string Sta
 
     internal DateTimeOffset? Started { get; init; }
 
-    internal bool IsRunning => State is "IN_PROGRESS" or "STARTED";
+    internal bool IsRunning => State is SnapshotStates.InProgress or SnapshotStates.Started;
 
     /// <summary>The snapshot lifecycle policy that took it, or null.</summary>
     internal string? Policy { get; init; }
 
     /// <summary>The snapshot holds everything it should.</summary>
-    public bool Complete => State == "SUCCESS" && FailedShards == 0;
+    public bool Complete => State == SnapshotStates.Success && FailedShards == 0;
 }
 
 /// <param name="Type"><c>s3</c>, <c>fs</c> …</param>

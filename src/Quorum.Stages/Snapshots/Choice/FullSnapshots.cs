@@ -122,7 +122,7 @@ internal static partial class FullSnapshots
     private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;
 
     private static bool IsComplete(SnapshotContent snapshot) =>
-        snapshot is { State: "SUCCESS", IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
+        snapshot is { IsSuccessful: true, IncludeGlobalState: true } && !IsScratch(snapshot.Snapshot);
 
     private static bool IsOwn(string snapshot, string? policy) =>
         policy is null ? TakenByCommand().IsMatch(snapshot) : SnapshotPolicies.IsOwn(policy);

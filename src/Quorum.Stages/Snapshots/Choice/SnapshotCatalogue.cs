@@ -28,7 +28,7 @@ internal sealed class SnapshotCatalogue(ElasticsearchClient client, string repos
     /// <exception cref="StageException">No snapshot finished before that time.</exception>
     public SnapshotCatalogue Before(DateTimeOffset time)
     {
-        var ended = all.FindAll(each => each.State is "SUCCESS" or "PARTIAL");
+        var ended = all.FindAll(each => each.IsRestorable);
         var earlier = ended.FindAll(each => each.EndTimeInMillis < time.ToUnixTimeMilliseconds());
         if (earlier.Count > 0) return new(client, repository, earlier);
 

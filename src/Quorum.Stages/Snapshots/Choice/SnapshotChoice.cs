@@ -66,7 +66,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         return names.All(name => best.Exists(snapshot => HasAllDocuments(snapshot, name)))
             && (request.Features is [] || best.Exists(HasFeatures));
 
-        bool HasFeatures(SnapshotContent snapshot) => snapshot.State == "SUCCESS"
+        bool HasFeatures(SnapshotContent snapshot) => snapshot.IsSuccessful
             && !FullSnapshots.IsScratch(snapshot.Snapshot)
             && !request.Features.Except(RestoreSelection.Features(snapshot)).Any();
     }
@@ -187,7 +187,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (request.Snapshot is not null) yield break;
 
         var newer = all
-            .Where(other => other.Started > chosen.Started && other.State is "SUCCESS" or "PARTIAL")
+            .Where(other => other.Started > chosen.Started && other.IsRestorable)
             .Where(other => !FullSnapshots.IsScratch(other.Snapshot));
         var names = FullSnapshots.UserNames(newer.SelectMany(other => other.Indices));
         if (names.Count == 0) yield break;

@@ -106,7 +106,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
     }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string index) =>
-        snapshot.State is "SUCCESS" or "PARTIAL"
+        snapshot.IsRestorable
         && snapshot.Indices.Contains(index)
         && snapshot.Failures.All(failure => failure.Index != index);
 

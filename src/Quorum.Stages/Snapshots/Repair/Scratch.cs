@@ -58,7 +58,7 @@ internal sealed class Scratch(RepairSite site, string index)
 
         var taken =
             await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(RepairSite.Repository, snapshot, cancellation);
-        if (taken is { State: "SUCCESS" or "PARTIAL" } && taken.FailedShards == missing) return;
+        if (taken is { State: SnapshotStates.Success or SnapshotStates.Partial } && taken.FailedShards == missing) return;
 
         throw new StageException(
             $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "

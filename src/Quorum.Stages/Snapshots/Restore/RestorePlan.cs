@@ -216,7 +216,7 @@ public sealed class RestorePlan
     {
         Remedy chooseAnother =
             $"choose another snapshot with --restore-snapshot, or other indices or features: {Advice.Docs("restore")}";
-        if (Snapshot.State is not ("SUCCESS" or "PARTIAL"))
+        if (!Snapshot.IsRestorable)
             yield return new($"the snapshot's state is {Snapshot.State}", chooseAnother);
 
         foreach (var feature in Snapshot.FeatureStates)

@@ -81,7 +81,7 @@ internal sealed record RestoreRecord(
         if (lost.Count == 0) return false;
 
         var later = all.Where(each => each.EndTimeInMillis > (SnapshotsUntil ?? recorded.EndTimeInMillis));
-        return HasState || later.Any(each => each.State == "SUCCESS" && lost.Exists(each.Indices.Contains));
+        return HasState || later.Any(each => each.IsSuccessful && lost.Exists(each.Indices.Contains));
     }
 
     /// <summary>Returns the saved state of the unfinished restore for this request, or null if there is none.</summary>

@@ -65,7 +65,7 @@ public static partial class RestoreSelection
         return
         [
             .. meant
-                .Where(each => each.State is "SUCCESS" or "PARTIAL")
+                .Where(each => each.IsRestorable)
                 .OrderBy(each => request.Snapshot is not null && ElasticsearchVersion.Parse(each.Version) > oldest)
                 .ThenBy(each => FullSnapshots.IsScratch(each.Snapshot))
                 .ThenByDescending(each => each.StartTimeInMillis),
@@ -124,7 +124,7 @@ public static partial class RestoreSelection
     /// one red index makes a snapshot PARTIAL even if the requested indices were saved completely.
     /// </summary>
     private static bool IsUsable(SnapshotContent snapshot, RestoreRequest request) =>
-        snapshot.State == "SUCCESS" || (snapshot.State == "PARTIAL" && request.Indices.Length > 0);
+        snapshot.IsSuccessful || (snapshot.IsPartial && request.Indices.Length > 0);
 
     private static bool IsMeant(string snapshot, RestoreRequest request)
     {

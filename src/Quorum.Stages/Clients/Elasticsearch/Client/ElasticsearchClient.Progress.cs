@@ -69,9 +69,9 @@ public sealed partial class ElasticsearchClient
 
     private sealed record WireSavedShard(WireSavedIndex Index, int Shard, string State)
     {
-        public bool IsSaved => State == "SUCCESS";
+        public bool IsSaved => State == SnapshotStates.Success;
 
-        public bool HasFailed => State is "FAILED" or "ABORTED" or "MISSING";
+        public bool HasFailed => State is SnapshotStates.Failed or SnapshotStates.Aborted or SnapshotStates.Missing;
     }
 
     private sealed record WireSavedIndex(string IndexName);

@@ -27,6 +27,13 @@ public sealed record SnapshotContent(string Snapshot, string State, IReadOnlyLis
     public JsonObject? Metadata { get; init; }
 
     public DateTimeOffset Started => DateTimeOffset.FromUnixTimeMilliseconds(StartTimeInMillis);
+
+    internal bool IsSuccessful => State == SnapshotStates.Success;
+
+    internal bool IsPartial => State == SnapshotStates.Partial;
+
+    /// <summary>True if the snapshot has ended in a state from which its complete indices can be restored.</summary>
+    internal bool IsRestorable => IsSuccessful || IsPartial;
 }
 
 public sealed record FeatureState(string FeatureName, IReadOnlyList<string> Indices);
