@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Rollout;
 
@@ -39,8 +40,8 @@ public sealed record RollForecast(
     public override string ToString()
     {
         var parts = new List<string>(3);
-        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, "restart")} of data nodes × {Words.Span(PerDataSet)}");
-        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, "restart")} of nodes without data × {Words.Span(PerOtherSet)}");
+        if (DataSets > 0) parts.Add($"{Words.Count(DataSets, PlannedAction.Restart)} of data nodes × {Words.Span(PerDataSet)}");
+        if (OtherSets > 0) parts.Add($"{Words.Count(OtherSets, PlannedAction.Restart)} of nodes without data × {Words.Span(PerOtherSet)}");
         var source = Source switch
         {
             ForecastSource.ThisRoll => "measured in this roll",
@@ -59,7 +60,7 @@ public static class Forecast
     public static RollForecast? Of(IReadOnlyList<PlannedStep> steps, Observation observation, Goal goal, Policy policy)
     {
         var (record, openedAt) = (observation.Record, observation.Memory.OpenedAt);
-        var restarts = steps.Where(step => step.What != "create").ToList();
+        var restarts = steps.Where(step => step.What != PlannedAction.Create).ToList();
         var data = restarts.Count(step => step.HoldsData);
         var others = restarts.Count - data;
         var (perData, dataFrom) = Pace(record, true, policy.AssumedWithData);

@@ -20,7 +20,9 @@ public sealed class Planner
         var planner = new Planner(new RollView(observation, goal, policy));
         planner.Plan();
         // A slot that is down is no set to come: it is the one that is under way, or nobody knows since when it is down.
-        var setsToCome = planner._steps.Where(step => step.What is not ("start" or "await" or "replace" or "tidy")).ToList();
+        var setsToCome = planner._steps
+            .Where(step => step.What is not (PlannedAction.Start or PlannedAction.Await or PlannedAction.Replace or PlannedAction.Tidy))
+            .ToList();
         return new RollPlan([.. planner._steps], [.. policy.SkipRules.Order(StringComparer.Ordinal)])
         {
             Forecast = Forecast.Of(setsToCome, observation, goal, policy),
@@ -36,32 +38,34 @@ public sealed class Planner
         if (isFormed)
         {
             // What somebody stopped is set to the target revision already, so nothing else in the plan would name it.
-            Add("start", _view.Stopped,
+            Add(PlannedAction.Start, _view.Stopped,
                 "the slot is stopped (the desired count is 0 and no task runs), so the roll starts it first, with the target revision");
-            Add("start", _view.Stopping,
+            Add(PlannedAction.Start, _view.Stopping,
                 "ECS is already stopping the slot (the desired count is 0); "
                     + "the roll waits for the task to stop, then starts the slot with the target revision");
-            Add("await", _view.Starting.Where(slot => _view.Ecs.Slots[slot].LiveTasks == 0),
+            Add(PlannedAction.Await, _view.Starting.Where(slot => _view.Ecs.Slots[slot].LiveTasks == 0),
                 "no task runs although the desired count is 1; ECS starts a task, and the roll continues when the node has rejoined");
         }
-        Add("replace", withoutInstance,
+        Add(PlannedAction.Replace, withoutInstance,
             "the slot is already stopped, so the roll replaces its instance before starting it");
-        if (!isFormed) Add("create", _view.Missing, "first deployment: there is no data yet, so all slots start at once");
+        if (!isFormed) Add(PlannedAction.Create, _view.Missing, "first deployment: there is no data yet, so all slots start at once");
         if (isFormed && !_view.IsVersionChange) AddNewSlots();
         if (isFormed) AddRestarts(areSomeStartedFirst: !(_view.Stopped | withoutInstance).IsEmpty);
         if (isFormed && _view.IsVersionChange) AddNewSlots();
         if (_steps.Count > 0) return;
         var held = _view.AllocationIsOurs ? _view.Goal.Data : _view.OurRecords;
-        Add("tidy", held, "remove the allocation restrictions that an interrupted roll left on these slots; nothing is restarted");
+        Add(PlannedAction.Tidy, held,
+            "remove the allocation restrictions that an interrupted roll left on these slots; nothing is restarted");
     }
 
-    private void AddNewSlots() => Add("create", _view.Missing, "new slots: they hold no data yet");
+    private void AddNewSlots() => Add(PlannedAction.Create, _view.Missing, "new slots: they hold no data yet");
 
     private void AddRestarts(bool areSomeStartedFirst)
     {
         var (goal, policy, record) = (_view.Goal, _view.Policy, _view.Record);
         var repair = _view.Outdated & _view.OutOfCluster;
-        Add("repair", repair, "the slot's node has dropped out of the cluster, so the roll restarts it first, which adds no risk");
+        Add(PlannedAction.Repair, repair,
+            "the slot's node has dropped out of the cluster, so the roll restarts it first, which adds no risk");
         // What is brought back first takes the canary's place.
         if (!repair.IsEmpty || areSomeStartedFirst) record = record with { SetsDone = Math.Max(1, record.SetsDone) };
         // For the plan only: a blocked step is shown with its reason, and the plan goes on behind it.
@@ -77,7 +81,7 @@ public sealed class Planner
             if (blocked is not null) choice = SetChooser.Choose(new RollView(imagined, goal, withoutRules), remaining);
             var set = choice.Why is null ? choice.Slots : SlotSet.Of(choice.Slots.First);
             var isCanary = record.SetsDone == 0 && set.Count == 1 && remaining.Count > 1 && policy.Canary;
-            Add(isCanary ? "canary" : "restart", set, DecisionText.ReasonForSet(set, imagined, goal), blocked);
+            Add(isCanary ? PlannedAction.Canary : PlannedAction.Restart, set, DecisionText.ReasonForSet(set, imagined, goal), blocked);
             remaining -= set;
             record = record with { SetsDone = record.SetsDone + 1 };
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Quorum.Rollout.Planning;
 
 namespace Quorum.Rollout;
 
@@ -45,5 +46,5 @@ public sealed record RollPlan(ImmutableArray<PlannedStep> Steps, ImmutableArray<
 public sealed record PlannedStep(string What, ImmutableArray<string> Slots, string Why, bool HoldsData, Finding? Blocked)
 {
     /// <summary>Stops a node that is in the cluster.</summary>
-    public bool TakesDown => What is "canary" or "restart";
+    public bool TakesDown => What is PlannedAction.Canary or PlannedAction.Restart;
 }

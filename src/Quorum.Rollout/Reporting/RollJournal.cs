@@ -1,4 +1,5 @@
 using Quorum.Foundation;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Rollout;
 
@@ -102,13 +103,7 @@ public sealed class RollJournal(IClock clock, IProgress<StageProgress>? progress
         };
     }
 
-    public static string Outcome(RollResult result) => result.End switch
-    {
-        RollEnd.Completed => result.ChangedNothing ? "nothing to do" : "completed",
-        RollEnd.RolledBack => RollReport.RolledBack,
-        RollEnd.Superseded => "superseded",
-        _ => "halted",
-    };
+    public static string Outcome(RollResult result) => RollOutcome.Of(result);
 
     private static double? Fraction(Observation observation, Goal goal, Policy policy)
     {

@@ -20,10 +20,7 @@ public sealed record RollReport(
     IReadOnlyList<JournalEntry> Steps,
     RollTimeline Timeline)
 {
-    /// <summary>The <see cref="Outcome"/> of a roll that failed and took its slots back. It is a value of <c>roll.json</c>.</summary>
-    internal const string RolledBack = "rolled back";
-
-    internal bool IsRolledBack => Outcome == RolledBack;
+    internal bool IsRolledBack => RollOutcome.Parse(Outcome) == RollEnd.RolledBack;
 
     public static RollReport Of(RollResult result, RollJournal journal, DateTimeOffset started)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Quorum.Foundation;
+using Quorum.Rollout.Reporting;
 
 namespace Quorum.Rollout;
 
@@ -23,8 +24,10 @@ public sealed record RollTimeline(
     /// <summary>Elections seen during the roll; the restart of the elected master is one.</summary>
     public int Elections { get; init; }
 
+    internal RollEnd? End => RollOutcome.Parse(Outcome);
+
     /// <summary>There was nothing to do, so there is nothing to draw.</summary>
-    internal bool IsIdle => Outcome is "nothing to do" or "completed" && SlotCounts.Count == 0 && Waits.Count == 0;
+    internal bool IsIdle => End == RollEnd.Completed && SlotCounts.Count == 0 && Waits.Count == 0;
 
     /// <summary>How many slots were rolled, added and removed. A count of none is left out.</summary>
     internal IReadOnlyList<(string Number, string What)> SlotCounts

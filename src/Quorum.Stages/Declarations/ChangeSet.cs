@@ -62,19 +62,16 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
     /// </summary>
     /// <remarks>If any change waits, deletions wait too, because an old definition may still use what would be deleted. Disabling a removed
     /// user never waits.</remarks>
-    /// <param name="refusals">The error messages, each with text such as "refuses index template logs:".</param>
-    public IReadOnlyList<Change> HeldUpBy(IReadOnlyList<string> refusals)
+    public IReadOnlyList<Change> HeldUpBy(IEnumerable<Id> refused)
     {
         var acting = Changes.Where(change => change.Acts).ToList();
-        var held = acting.Select(change => change.Id).Where(id => refusals.Any(line => Names(line, id))).ToHashSet();
+        var held = acting.Select(change => change.Id).Intersect(refused).ToHashSet();
         if (held.Count == 0) return [];
 
         while (acting.Find(change => !held.Contains(change.Id) && change.Wanted?.Needs.Any(held.Contains) == true) is { } next)
             held.Add(next.Id);
 
         return acting.FindAll(change => held.Contains(change.Id) || (change.Wanted is null && change.Id.Kind != Kind.User));
-
-        static bool Names(string line, Id id) => ":,".Any(end => line.Contains($"refuses {id}{end}", StringComparison.Ordinal));
     }
 
     /// <summary>Returns only the changes that add or remove a login or its API key, plus the changes to those logins' roles.</summary>

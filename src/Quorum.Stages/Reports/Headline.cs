@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Foundation;
 using Quorum.Reporting;
+using Quorum.Rollout;
 using Quorum.Smoke;
 
 namespace Quorum.Reports;
@@ -67,11 +68,11 @@ internal sealed partial class Headline(RunReport report)
         if (IsCheck(failed) && report.Smoke is { } smoke && smoke.Count(Verdict.Fail) > 0)
             return FailedChecks(smoke, failed, work);
 
-        return report.Roll?.Outcome switch
+        return report.Roll?.End switch
         {
-            "rolled back" => $"{work} failed, and its slots were rolled back",
-            "halted" => $"{work} halted during the roll",
-            "superseded" => $"{work} was superseded by another run",
+            RollEnd.RolledBack => $"{work} failed, and its slots were rolled back",
+            RollEnd.Halted => $"{work} halted during the roll",
+            RollEnd.Superseded => $"{work} was superseded by another run",
             _ when _subject.WorkOf(failed.Stage) != failed.Stage => $"{work} failed in {failed.Stage}",
             _ => $"{work} failed",
         };

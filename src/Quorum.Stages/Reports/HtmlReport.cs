@@ -123,7 +123,7 @@ public static class HtmlReport
 
     private static void Roll(HtmlPage page, RollTimeline roll, bool isTold)
     {
-        if (!isTold) page.Add($"<div class=\"box{(roll.Outcome == "completed" ? "" : " bad")}\">{roll.Reason}</div>");
+        if (!isTold) page.Add($"<div class=\"box{(roll.End == RollEnd.Completed ? "" : " bad")}\">{roll.Reason}</div>");
         page.Add($"<p class=\"soft\">{Durations.Day(roll.Started)}, {Durations.Text(roll.Ended - roll.Started)}, ")
             .Add($"{Words.Count(roll.Sets, "set")} of slots, {Words.Count(roll.Elections, "master election")}</p>")
             .Add($"<div class=\"timeline\">\n")

@@ -1,6 +1,7 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Rollout.Cases;
+using Quorum.Rollout.Reporting;
 using Quorum.Rollout.Reshaping;
 using Quorum.Status;
 
@@ -118,7 +119,7 @@ internal sealed class RollHistory(IClock clock, IProgress<StageProgress> progres
     {
         if (Halt is not null) return ReshapingEnd;
 
-        return Rolls[^1].End == RollEnd.Completed ? "completed" : last.Outcome;
+        return Rolls[^1].End == RollEnd.Completed ? RollOutcome.Completed : last.Outcome;
     }
 
     private (string Name, string Value)[] Facts(Goal goal, RollReport report)

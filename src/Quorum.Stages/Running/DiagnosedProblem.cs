@@ -17,5 +17,8 @@ internal sealed record DiagnosedProblem(string Name, string What, string Why, Re
     /// <summary>True if neither waiting nor restarting a node fixes the problem.</summary>
     public bool IsLasting { get; init; }
 
+    /// <summary>The slot whose node does not start or does not join. Null for other problems.</summary>
+    internal string? Slot { get; init; }
+
     public override string ToString() => $"{What}: {Why}";
 }

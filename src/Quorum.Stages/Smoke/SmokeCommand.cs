@@ -110,7 +110,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
         run.Results.Keep(await expiries);
         var outcome = await JudgeAsync(run, cluster, result, earlier);
-        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm}")];
+        string[] warnings = [.. doubts, .. alarms.Select(alarm => $"alarm: {alarm.Text}")];
         outcome = outcome.Warn(warnings);
         outcome = outcome.With([.. (await expiries).Facts]);
         if (alarms.Count > 0)

@@ -41,7 +41,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         IReadOnlyList<string> reshaping = unfinished is null ? [] : [unfinished];
         var status = ClusterStatus.From(seen, expected, lastRoll) with
         {
-            Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen))],
+            Alarms = [.. (await alarms).Where(alarm => !IsAboutFreshNode(alarm, seen)).Select(alarm => alarm.Text)],
             IsBeingChanged = isUnderWay,
             Reshaping = reshaping,
             KeptVolumes = await KeptVolumesAsync(cancellation),
@@ -103,9 +103,9 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         await cluster.HasFormedAsync(cancellation) && await IsRedAsync(use, cancellation) ? await LastingProblemAsync(cancellation) : null;
 
     /// <summary>Returns the firing alarms, or one line with the reason if they cannot be read.</summary>
-    public Task<IReadOnlyList<string>> AlarmsAsync(CancellationToken cancellation) =>
-        AwsFailures.OrElse<IReadOnlyList<string>>(
-            unread => [$"not known: {unread.Message}"],
+    public Task<IReadOnlyList<FiringAlarm>> AlarmsAsync(CancellationToken cancellation) =>
+        AwsFailures.OrElse<IReadOnlyList<FiringAlarm>>(
+            unread => [new($"not known: {unread.Message}")],
             () => FiringAlarms.ReadAsync(context.Settings, cancellation));
 
     /// <summary>
@@ -222,10 +222,10 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
         where !slot.Leaving && RoleChanges.Differ(Roles.Reported(node.Roles), Roles.Parse(slot.Roles))
         select (slot.Name, (SlotRoles?)Roles.Reported(node.Roles));
 
-    private static bool IsAboutFreshNode(string alarm, SmokeObservation seen)
+    private static bool IsAboutFreshNode(FiringAlarm alarm, SmokeObservation seen)
     {
         var freshNodes = (seen.Stats.Value ?? []).Where(node => node.Uptime < FirstMetrics);
-        return freshNodes.Any(node => alarm.StartsWith($"{node.Name} is silent", StringComparison.Ordinal));
+        return freshNodes.Any(node => node.Name == alarm.SilentSource);
     }
 
     /// <summary>

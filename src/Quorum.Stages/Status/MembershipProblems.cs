@@ -70,7 +70,7 @@ internal static class MembershipProblems
         var why = $"its volume {Volume(slot)} holds the data of cluster {slot.DataOf}";
         var wipe = Advice.To("WipeSlot").With("--slot-to-wipe", slot.Name);
         Remedy remedy = $"if you may need that data, take an EBS snapshot first; to delete the data, run {wipe}";
-        return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true };
+        return new("other-cluster", $"{slot.Name} runs, but cannot join", why, remedy, SlotPage) { IsLasting = true, Slot = slot.Name };
     }
 
     public static DiagnosedProblem? NoMaster(Symptoms seen)

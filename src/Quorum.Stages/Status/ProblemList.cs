@@ -105,7 +105,7 @@ internal static class ProblemList
         if (fix == FixedProblems.DrillDamage) return name == "disk-full" || (!problem.IsLasting && name != "stopped");
         if (fix == FixedProblems.LostData) return IsAboutLostData(name) && !IsOfOtherIndices(work, name, seen);
         if (fix == FixedProblems.WipedSlot && name is "other-cluster" or "not-starting" or "not-joined")
-            return problem.What.StartsWith($"{work.ValueOf("--slot-to-wipe")} ", StringComparison.Ordinal);
+            return problem.Slot == work.ValueOf("--slot-to-wipe");
 
         if (!IsRolling(work) || problem.IsLasting || Transient.Contains(name)) return false;
 

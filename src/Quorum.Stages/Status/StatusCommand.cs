@@ -80,13 +80,13 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             var without = slots.Except(all.Where(task => task.Status == "RUNNING").Select(task => task.Slot)).ToList();
             return without is [] ? "running in every slot" : $"not running in {Words.List(without)}";
         });
-        var alarms = await AwsFailures.OrElse(_ => ["not known"], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
+        var alarms = await AwsFailures.OrElse(_ => [new("not known")], () => FiringAlarms.ReadAsync(run.Settings, run.Cancellation));
 
         string[] lines =
         [
             $"The cluster cannot be queried, because an AWS service is down: {outage.Message}",
             $"tasks: {tasks}",
-            $"alarms: {(alarms is [] ? "none firing" : string.Join("; ", alarms))}",
+            $"alarms: {(alarms is [] ? "none firing" : string.Join("; ", alarms.Select(alarm => alarm.Text)))}",
         ];
         Remedy remedy = $"running nodes do not need that service; check the AWS Health Dashboard, wait, then run {Advice.Status}";
         return new(string.Join(Environment.NewLine, lines), remedy, outage);

@@ -50,7 +50,7 @@ internal static class TaskProblems
         var remount = Advice.RefreshInstances.With("--slot-to-refresh", slot.Name);
         var hasLostItsMount = slot.Cause?.Contains("input/output error", StringComparison.OrdinalIgnoreCase) == true;
         var remedy = hasLostItsMount ? (Remedy)$"to remount the volume, run {remount}" : $"correct the cause, then run {Advice.Deploy}";
-        return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage);
+        return new("not-starting", $"{slot.Name} does not start", $"{slot.Cause}", remedy, SlotPage) { Slot = slot.Name };
     }
 
     public static DiagnosedProblem? Starting(Symptoms seen)
@@ -69,7 +69,7 @@ internal static class TaskProblems
 
         var why = slot.Cause ?? "the node's latest log lines show no cause";
         Remedy remedy = Advice.Logs.With("--logs-of", slot.Name);
-        return new("not-joined", $"{slot.Name} runs, but has not joined", why, remedy, SlotPage);
+        return new("not-joined", $"{slot.Name} runs, but has not joined", why, remedy, SlotPage) { Slot = slot.Name };
     }
 
     private static List<SlotSymptoms> In(Symptoms seen, SlotState state) =>

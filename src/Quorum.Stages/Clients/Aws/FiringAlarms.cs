@@ -12,16 +12,24 @@ internal static class FiringAlarms
     private const int Most = 100;
 
     /// <returns>The first line of each firing alarm's description, which refers to the relevant page of the manual.</returns>
-    public static async Task<IReadOnlyList<string>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
+    public static async Task<IReadOnlyList<FiringAlarm>> ReadAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         var request = new JsonObject { ["AlarmNamePrefix"] = $"{settings.ClusterName}/", ["StateValue"] = "ALARM", ["MaxRecords"] = Most };
         var response = await CloudWatchCall.SendAsync(settings, "DescribeAlarms", request, cancellation);
-        return [.. response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!)).Distinct().Order(StringComparer.Ordinal)];
+        var alarms = response["MetricAlarms"]!.AsArray().Select(alarm => Describe(alarm!));
+        return [.. alarms.Distinct().OrderBy(alarm => alarm.Text, StringComparer.Ordinal)];
     }
 
     // When metrics stop arriving, every alarm on those metrics fires. Report the missing data instead of each alarm's description.
-    private static string Describe(JsonNode alarm) =>
-        $"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal)
-            ? $"{$"{alarm["AlarmName"]}".Split('/')[^2]} is silent (it sends no metrics): {Advice.Docs("alarms")}"
-            : $"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrSilent, "", StringComparison.Ordinal);
+    private static FiringAlarm Describe(JsonNode alarm)
+    {
+        if (!$"{alarm["StateReason"]}".Contains("no datapoints were received", StringComparison.Ordinal))
+            return new($"{alarm["AlarmDescription"]}".Split('\n')[0].Replace(AlarmText.OrSilent, "", StringComparison.Ordinal));
+
+        var source = $"{alarm["AlarmName"]}".Split('/')[^2];
+        return new($"{source} is silent (it sends no metrics): {Advice.Docs("alarms")}", source);
+    }
 }
+
+/// <param name="SilentSource">The slot or other source whose metrics are missing. Null if a metric's value raised the alarm.</param>
+internal sealed record FiringAlarm(string Text, string? SilentSource = null);

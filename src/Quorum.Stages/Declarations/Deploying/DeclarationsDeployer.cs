@@ -34,7 +34,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         var outlook = await DeploymentForecast.OfAsync(context, keepsImage: false, changed: [], cancellation);
         refusals.RemoveAll(outlook.MayFix);
-        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals);
+        if (refusals.Count > 0) throw ClusterFolder.Refused(refusals.ConvertAll(refusal => refusal.Message));
     }
 
     /// <returns>The changes to make, or null if <c>cluster/</c> is empty and the cluster has no record of applied definitions.</returns>
@@ -135,11 +135,12 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
 
         await LoginProbe.TryAsync(cluster, content, declared, cancellation);
         var set = await CheckedChangesAsync(cluster, content, cancellation);
-        var waiting = set.HeldUpBy(
+        RefusedDefinition[] refusals =
         [
             .. await TryOutAsync(cluster, set, content, cancellation),
             .. (await DeclarationsSimulation.RefusalsAsync(cluster, content, declared, cancellation)).Refusals,
-        ]);
+        ];
+        var waiting = set.HeldUpBy(refusals.Select(refusal => refusal.Id));
 
         var rest = set with { Changes = [.. set.Changes.Except(waiting)] };
         var applier = await ApplierAsync(cluster, cancellation);
@@ -174,7 +175,7 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
         return [.. reported.Select(part => $"These changes from {Title} {part.What}: {string.Join("; ", part.Changes)}.")];
     }
 
-    private static async Task<List<string>> TryOutAsync(
+    private static async Task<List<RefusedDefinition>> TryOutAsync(
         ProvisionedCluster cluster, ChangeSet set, ClusterContent content, CancellationToken cancellation)
     {
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);

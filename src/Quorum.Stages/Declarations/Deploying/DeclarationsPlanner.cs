@@ -1,4 +1,5 @@
 using Quorum.Declarations.Fit;
+using Quorum.Declarations.Simulation;
 using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Images;
@@ -129,18 +130,22 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
     /// resolve them all, for example by installing a missing plugin. Otherwise throws.
     /// </summary>
     private async Task<IEnumerable<Problem>> JudgeRefusalsAsync(
-        List<string> refusals, ProvisionedCluster cluster, ClusterContent content, bool keepsImage, CancellationToken cancellation)
+        List<RefusedDefinition> refusals,
+        ProvisionedCluster cluster,
+        ClusterContent content,
+        bool keepsImage,
+        CancellationToken cancellation)
     {
         if (refusals.Count == 0) return [];
 
         var changed = declared.Where(definition => !content.Has(definition));
         var outlook = await DeploymentForecast.OfAsync(cluster.Context, keepsImage, changed, cancellation);
         var certain = refusals.FindAll(refusal => !outlook.MayFix(refusal));
-        if (certain.Count > 0) throw ClusterFolder.Refused(certain);
+        if (certain.Count > 0) throw ClusterFolder.Refused(certain.ConvertAll(refusal => refusal.Message));
 
         return refusals.Select(
             refusal => Problem.Warning(
                 "the running nodes reject a file, but may accept it with this deployment's new image or settings. "
-                    + $"If they still reject it after the roll, Deploy fails: {refusal}"));
+                    + $"If they still reject it after the roll, Deploy fails: {refusal.Message}"));
     }
 }

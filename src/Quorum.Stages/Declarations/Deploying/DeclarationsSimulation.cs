@@ -10,14 +10,14 @@ internal static class DeclarationsSimulation
     /// <summary>
     /// Returns Elasticsearch's errors for the changed definitions, and the reason if the check could not be completed.
     /// </summary>
-    public static async Task<(List<string> Refusals, string? WhySkipped)> RefusalsAsync(
+    public static async Task<(List<RefusedDefinition> Refusals, string? WhySkipped)> RefusalsAsync(
         ProvisionedCluster cluster,
         ClusterContent content,
         IReadOnlyList<Definition> declared,
         CancellationToken cancellation)
     {
         var simulator = new Simulator(() => cluster.ClientAsync(ClusterUse.Admin, cancellation), content);
-        var refusals = new List<string>();
+        var refusals = new List<RefusedDefinition>();
         try
         {
             await foreach (var refusal in simulator.RefusalsAsync(declared, cancellation)) refusals.Add(refusal);

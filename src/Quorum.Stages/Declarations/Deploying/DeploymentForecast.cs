@@ -1,4 +1,5 @@
 using System.Text;
+using Quorum.Declarations.Simulation;
 using Quorum.Images;
 using Quorum.Pipeline;
 using Quorum.Rollout;
@@ -14,9 +15,10 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
     private static readonly string[] MalformedPhrases =
     [
         "unknown parameter [", "unsupported parameters", "required property is missing", "failed to parse value",
-        "failed to parse setting", "not dynamically updateable", "refuses role ", "refuses user ",
-        "refuses lifecycle policy ",
+        "failed to parse setting", "not dynamically updateable",
     ];
+
+    private static readonly Kind[] IndependentOfTheImage = [Kind.Role, Kind.User, Kind.Ilm];
 
     private static readonly string[] OfFiles = ["IOException", "file", "hunspell", "database"];
 
@@ -49,13 +51,13 @@ internal sealed record DeploymentForecast(bool ChangesVersion, bool ChangesImage
 
     /// <summary>Returns true if the deployment may resolve an Elasticsearch error, for example by adding a missing plugin.</summary>
     /// <param name="refusal">The error, in the form "FILE: Elasticsearch refuses NAME: REASON".</param>
-    public bool MayFix(string refusal)
+    public bool MayFix(RefusedDefinition refusal)
     {
         if (ChangesVersion) return true;
-        if (Mentions(refusal, MalformedPhrases)) return false;
 
-        // The message has the form "FILE: Elasticsearch refuses NAME: REASON". Look for keywords only in REASON.
-        var reason = refusal.Split(": ", 3)[^1];
+        var reason = refusal.Reason;
+        if (IndependentOfTheImage.Contains(refusal.Id.Kind) || Mentions(reason, MalformedPhrases)) return false;
+
         var needsImage = MayBringPlugins || Mentions(reason, OfFiles) || Mentions(reason, OfScripting);
         return (ChangesImage && needsImage) || (ChangesScripting && Mentions(reason, OfScripting));
     }

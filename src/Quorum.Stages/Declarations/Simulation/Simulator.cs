@@ -16,7 +16,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
 
     /// <summary>Returns each refusal as soon as it is known, with the file and line that it concerns.</summary>
     /// <exception cref="ElasticsearchException">The node could not be queried.</exception>
-    public async IAsyncEnumerable<string> RefusalsAsync(
+    public async IAsyncEnumerable<RefusedDefinition> RefusalsAsync(
         IReadOnlyList<Definition> declared,
         [EnumeratorCancellation] CancellationToken cancellation)
     {
@@ -39,7 +39,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
             if (!isChanged && await JudgeAsync(definition, [], after, cancellation) is not null) continue;
 
             refused.Add(definition.Id);
-            yield return Describe(definition, changed, reason).ReplaceLineEndings(" ");
+            yield return Describe(definition, changed, reason.ReplaceLineEndings(" "));
         }
     }
 
@@ -53,14 +53,15 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         return affected[true].Concat(affected[false].OrderBy(each => each.IsBuiltIn).Take(MaxUndeclaredTemplates));
     }
 
-    private static string Describe(Definition definition, Dictionary<Id, Definition> changed, string reason)
+    private static RefusedDefinition Describe(Definition definition, Dictionary<Id, Definition> changed, string reason)
     {
         if (changed.ContainsKey(definition.Id))
-            return $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}";
+            return new(definition.Id, reason, $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}");
 
         var component = changed[Composition.ComponentsOf(definition).First(changed.ContainsKey)];
-        return $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
+        var message = $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
             + $"→ change {definition.Id} in cluster/ too; if you are removing {definition.Id}, do that first, in a separate deployment";
+        return new(component.Id, reason, message);
     }
 
     /// <returns>Why the node refuses the definition, or null if it does not.</returns>

@@ -14,11 +14,11 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
     private const string Name = "quorum-trial";
 
     /// <returns>A line for each change that the node refuses.</returns>
-    public async Task<List<string>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
+    public async Task<List<RefusedDefinition>> RefusalsAsync(ChangeSet set, ClusterContent content, CancellationToken cancellation)
     {
         var puts = set.Changes.Where(change => change.Acts);
         var wanted = puts.Select(change => change.Wanted).OfType<Definition>().ToList();
-        var refusals = new List<string>();
+        var refusals = new List<RefusedDefinition>();
 
         var settings = wanted.FindAll(definition => definition.Id.Kind == Kind.Setting);
         if (settings.Count > 0 && await TrySettingsAsync(settings, cancellation) is not null)
@@ -46,8 +46,10 @@ internal sealed class WriteValidation(ElasticsearchClient deploy, ElasticsearchC
 
         void Note(Definition definition, string? reason)
         {
-            var refusal = $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}";
-            if (reason is not null) refusals.Add(refusal.Replace(Name, definition.Id.Name).ReplaceLineEndings(" "));
+            if (reason is null) return;
+
+            reason = reason.Replace(Name, definition.Id.Name).ReplaceLineEndings(" ");
+            refusals.Add(new(definition.Id, reason, $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}"));
         }
     }
 

@@ -59,7 +59,7 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// </summary>
     public Problem WithConsentInTheProfile(Problem refusal)
     {
-        if (refusal.Cause is { } cause && BalancerGuard.HasStopped(cause)) return refusal;
+        if (refusal.Cause is BalancerReplacementException) return refusal;
 
         var profile = ParameterFile.NameOf(settings.Profile);
         Remedy inTheProfile = $"if the advice above names a flag, put it in {profile}, because a pull request cannot pass flags: "

@@ -11,6 +11,7 @@ using Quorum.Registry;
 using Quorum.Roll;
 using Quorum.Roll.Back;
 using Quorum.Rollout;
+using Quorum.Rollout.Planning;
 using Quorum.Rollout.Reshaping;
 using Quorum.Rollout.Rules;
 using Quorum.Secrets;
@@ -170,7 +171,9 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
             why = why == SlotNote.NewDefinition ? named : $"{why}, and {named}";
         }
 
-        var rolled = roll?.Steps.Where(step => step.TakesDown || step.What == "repair").SelectMany(step => step.Slots) ?? [];
+        var rolled = roll?.Steps
+            .Where(step => step.TakesDown || step.What == PlannedAction.Repair)
+            .SelectMany(step => step.Slots) ?? [];
         var withNewRoles = steps.Where(step => step.Kind == ReshapeKind.ChangeRoles).SelectMany(step => step.Slots);
         var staying = StayingSlots(context, cluster.Infra, reshaped: []).Select(slot => slot.Name);
         List<SlotNote> restarts =

@@ -26,9 +26,6 @@ internal static class BalancerGuard
             .FirstOrDefault(service => service.Texts("networkLoadBalancerArns").Any(arn => arn.Contains(inArn, StringComparison.Ordinal)));
     }
 
-    /// <summary>Returns true if a stack update was refused because it would replace the load balancer.</summary>
-    public static bool HasStopped(StageException refusal) => refusal.Message.Contains(Stopped, StringComparison.Ordinal);
-
     /// <summary>
     /// Corrects a plan that was computed without Pulumi's preview. If the load balancer gets a different subnet in the same zone, such a
     /// plan shows an update, but Pulumi would replace the load balancer. A move to another zone remains an update, because
@@ -56,7 +53,7 @@ internal static class BalancerGuard
         if (!replaced.Contains(Name)) return;
 
         if (ServiceIn(stack) is { } service)
-            throw new StageException(
+            throw new BalancerReplacementException(
                 $"{Stopped}, which AWS does not delete while the endpoint service {service.Id} uses it. "
                     + $"The update would fail after deleting the listener. All clients would be cut off.",
                 $"the usual cause is a change to its subnets, in your settings or in AWS; undo that change, then {Advice.Again}\n"
@@ -67,7 +64,7 @@ internal static class BalancerGuard
         // entire move.
         if (replaced.Contains("sg-slots") || consent.AllowsThisRun(Name)) return;
 
-        throw new StageException(
+        throw new BalancerReplacementException(
             $"{Stopped}. The usual cause is that its subnets in AWS differ from those in your settings. "
                 + "No client would be able to connect until the new load balancer is running.",
             $"if you intend to replace it: {consent.Allowing([Name])}");

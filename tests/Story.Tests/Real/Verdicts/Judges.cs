@@ -43,7 +43,7 @@ internal sealed class Judges(
             var changes = ChangeSet.Between(content, declared);
             var simulator = new Simulator(() => Task.FromResult(client), content);
             var refusal = await simulator.RefusalsAsync(declared, cancellation).FirstOrDefaultAsync(cancellation);
-            return (refusal, refusal is null ? changes : null);
+            return (refusal?.Message, refusal is null ? changes : null);
         }
         catch (StageException refused)
         {
@@ -98,7 +98,7 @@ internal sealed class Judges(
     public async Task<string?> TryBeforeRollAsync(ChangeSet changes)
     {
         var refusals = await new WriteValidation(client, client).RefusalsAsync(changes, new(), cancellation);
-        return refusals.FirstOrDefault();
+        return refusals.FirstOrDefault()?.Message;
     }
 
     /// <summary>Applies the changes as Deploy does, then removes the cluster settings in which Quorum records what it applied.</summary>
