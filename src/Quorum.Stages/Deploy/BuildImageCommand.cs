@@ -59,6 +59,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
+        await AllGuards.RequireAsync(guarded, Before.Announcement);
         if (LeadsToTheCluster) outcome = await AnnounceAsync(run, image.Tag, outcome);
         return guarded.AddTo(outcome).WithKibana(kibana?.Outcome);
     }
@@ -67,6 +68,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     {
         var guarded = Guarded(run, isPreview: true);
         await AllGuards.RequireAsync(guarded, Before.Build);
+        await AllGuards.RequireAsync(guarded, Before.Announcement);
 
         var outcome = guarded.AddTo(await PreviewAsync(run, run.Image));
         if (!LeadsToTheCluster || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
@@ -86,14 +88,10 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         };
     }
 
-    /// <summary>
-    /// Prints what the deployment will change. Throws if the checkout still has all the changes that a rollback reverted.
-    /// </summary>
+    /// <summary>Prints what the deployment will change.</summary>
     private async Task<StageOutcome> AnnounceAsync(CommandRun run, string tag, StageOutcome outcome)
     {
         var next = await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
-        if (next.Refusal is { } refusal) throw refusal;
-
         foreach (var change in next.Changes(SkipsTheStack).Union(RestartCause.Of(next))) run.Output.Say($"change: {change}");
 
         // Every command prints this warning at its start. It is repeated for a job's summary, because nobody reads a green job's log.
@@ -122,7 +120,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
 
     private async Task<StageRun<BuiltImage>> BuildAsync(CommandRun run, PlannedImage planned, CheckBeforeBuild? check)
     {
-        using var input = await planned.ReadAsync(planned.Settings.Cloud == CloudKind.Aws, run.Cancellation);
+        // The guard "base-image" has already required the pins.
+        using var input = await planned.ReadAsync(mustBePinned: false, run.Cancellation);
         var image = input.Image;
         run.Progress.Report(new("tag", image.Tag, null, $"{image.Context.Entries.Count} entries in the build context"));
 

@@ -1,6 +1,7 @@
 using Quorum.Cluster;
 using Quorum.Cluster.Deployments;
 using Quorum.Deploy;
+using Quorum.Deploy.Guards;
 using Quorum.Foundation;
 using Quorum.History;
 using Quorum.Pipeline;
@@ -173,7 +174,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
         var outcome = await command.PreviewAsync(run);
-        if (command.HoldsLock) (await Context.ReadDeployedOrEmptyAsync(run.Cancellation)).RequireNoNewerRelease(run.Settings);
+        if (command.HoldsLock) await AllGuards.RequireAsync(new(run) { IsPreview = true }, Before.AnyChange);
         return await WorkKeeper.PreviewAsync(command, run, outcome);
     }
 
@@ -237,7 +238,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await command.AskAsync(run);
         _hold = await Context.Lock.HoldAsync(interrupt);
         Context.Deployed.Leave();
-        (await Context.Deployed.ReadAsync(interrupt)).RequireNoNewerRelease(Context.Settings);
+        await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, Before.AnyChange);
         await new BootstrapFlagRepair(Context, run.Progress).TryReadBackAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.

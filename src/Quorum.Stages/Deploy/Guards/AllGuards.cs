@@ -6,66 +6,67 @@ using static Quorum.Deploy.Guards.Before;
 
 namespace Quorum.Deploy.Guards;
 
-/// <summary>All safety checks (guards) of a deployment, in the order in which they first run.</summary>
+/// <summary>
+/// All safety checks (guards) of a deployment, in the order in which they first run. Deploy, its dry run and Plan all evaluate each row,
+/// except that Deploy skips a row with <see cref="Guard.OnlyPredicts"/>.
+/// </summary>
 internal static class AllGuards
 {
-    private const string Allow = "--allow", SkipRules = "--skip-rules";
-
     public static readonly IReadOnlyList<Guard> InOrder =
     [
-        Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync) with { Consent = SkipRules },
+        Guard.Of("account", Build | Push | Provision, AccountGuards.RequireAccountAsync),
 
         // Keep "history" (refuses an outdated checkout) before "version" (refuses a downgrade). A checkout from before an upgrade fails
         // both, and only the first failure counts. It must be "history", because that failure triggers the fallback in RefusedJob, which
         // lets a CI job renew expiring certificates without deploying.
-        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List) with
-        {
-            Consent = "--confirm",
-        },
+        Guard.Of("history", Build | Provision | Rolling, HistoryGuards.ReadChangesAsync, HistoryGuards.Judge, HistoryGuards.List),
         Guard.Of("version", Build | Push | Rolling, VersionGuards.ReadStepAsync, VersionGuards.Judge, VersionGuards.Note) with
         {
-            Consent = "--allow-versions",
             Since = earlier => VersionGuards.Judge(earlier.VersionStep) is { } step ? earlier.WithConsentInTheProfile(step) : null,
         },
         Guard.Of("base-image", Build, ImageGuards.ReadImageAsync, ImageGuards.IsPinned) with
         {
-            IsPartOfTheWork = true,
             Since = earlier => earlier.Pins(),
         },
         Guard.Of("kibana-image", Build, ImageGuards.RequireKibanaAsync) with { MayStayUnchecked = true },
-        Guard.Of("rollback", Build, HistoryGuards.ReadNextAsync, HistoryGuards.Judge) with { Consent = Allow, IsPartOfTheWork = true },
+        Guard.Of("rollback", Announcement, HistoryGuards.ReadNextAsync, HistoryGuards.Judge),
 
-        Guard.Of("release", Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Judge) with { Consent = Allow, IsPartOfTheWork = true },
+        Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Judge),
         Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Judge) with
         {
-            IsPartOfTheWork = true,
+            OnlyPredicts = "the runner's lock, and WorkKeeper",
             MayStayUnchecked = true,
         },
         Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { Since = earlier => earlier.OtherStack() },
-        Guard.Of("image-scan", Push, ImageGuards.RequireScanAsync) with { IsPartOfTheWork = true, MayStayUnchecked = true },
+        Guard.Of("image-scan", Push, ImageGuards.RequireScanAsync) with
+        {
+            OnlyPredicts = "ScanGate, after the push",
+            MayStayUnchecked = true,
+        },
 
         Guard.Of("lost-secrets", Provision, SecretGuards.ReadLossAsync, SecretGuards.Judge) with
         {
-            Consent = Allow,
             MayStayUnchecked = true,
         },
         Guard.Of("stack-update", Provision, run => run.StackPlanAsync()) with
         {
-            Consent = Allow,
-            IsPartOfTheWork = true,
+            OnlyPredicts = "UpdateGuards and SlotGuard, on Pulumi's own preview",
             Since = earlier => earlier.UnsafeUpdate(),
         },
         Guard.Of("tls", Provision, SecretGuards.ReadTlsAsync, SecretGuards.KeepsTls) with
         {
-            IsPartOfTheWork = true,
+            OnlyPredicts = "SecurityChoice, after the stack's update",
             Since = earlier => earlier.HadTls ? SecretGuards.KeepsTls(earlier.Settings) : null,
         },
-        Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with { IsPartOfTheWork = true, MayStayUnchecked = true },
+        Guard.Of("https-certificate", Provision, SecretGuards.RequireHttpsAsync) with
+        {
+            OnlyPredicts = "HttpsChoice, after the stack's update",
+            MayStayUnchecked = true,
+        },
 
         Guard.Of("certificates", Rolling, SecretGuards.ReadLivesAsync, SecretGuards.Judge) with { MayStayUnchecked = true },
         Guard.Of("task-conditions", Rolling, NodeGuards.ReadConditionsAsync, NodeGuards.Judge, NodeGuards.Note) with
         {
-            Consent = SkipRules,
             MayStayUnchecked = true,
             ProvisionMayRepair = true,
         },
@@ -74,14 +75,10 @@ internal static class AllGuards
 
         Guard.Of("kibana", FirstStop, NodeGuards.RequireKibanaAsync) with { MayStayUnchecked = true, ProvisionMayRepair = true },
         Guard.Of("definitions", FirstStop, NodeGuards.RequireDefinitionsAsync),
-        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Judge, VersionGuards.Note) with
-        {
-            Consent = SkipRules,
-        },
+        Guard.Of("upgrade-data", FirstStop, VersionGuards.ReadDataAsync, VersionGuards.Judge, VersionGuards.Note),
         Guard.Of("roll", FirstStop, NodeGuards.ReadRollAsync, NodeGuards.Judge) with
         {
-            Consent = SkipRules,
-            IsPartOfTheWork = true,
+            OnlyPredicts = "AllRules, before each step of the roll",
             Since = earlier => earlier.ImpossibleRoll(),
         },
     ];
@@ -93,7 +90,7 @@ internal static class AllGuards
         // that the embedded AWS is down.
         if (run.IsPreview && await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return;
 
-        foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || !guard.IsPartOfTheWork)))
+        foreach (var guard in InOrder.Where(guard => guard.Stages.HasFlag(stage) && (run.IsPreview || guard.OnlyPredicts is null)))
         {
             if (await EvaluateAsync(guard, run with { Stage = stage }) is not { } problem) continue;
             if (Problem.Refusal([problem]) is { } refusal) throw refusal;
@@ -123,12 +120,7 @@ internal static class AllGuards
 
     /// <summary>Runs the guards that can work from an earlier plan instead of reading the AWS account.</summary>
     public static List<Problem> Problems(PlannedChange earlier) =>
-    [
-        .. from guard in InOrder
-           let problem = guard.Since?.Invoke(earlier)
-           where problem is not null
-           select problem.Remedy.Uses(guard.Consent) ? earlier.WithConsentInTheProfile(problem) : problem,
-    ];
+        [.. InOrder.Select(guard => guard.Since?.Invoke(earlier)).OfType<Problem>()];
 
     private static async Task<Problem?> EvaluateAsync(Guard guard, GuardedRun run)
     {

@@ -17,15 +17,18 @@ internal enum Before
     /// uses, so the check can rely on their permissions.
     /// </summary>
     FirstStop = 16,
+
+    /// <summary>The check runs after the image is built, before BuildImage lists what the deployment will change.</summary>
+    Announcement = 32,
+
+    /// <summary>The check runs as soon as a command has taken the cluster's lock, even if the command is not a deployment.</summary>
+    AnyChange = 64,
 }
 
 /// <summary>A safety check that can refuse a deployment. <see cref="AllGuards"/> lists all guards.</summary>
 /// <param name="Evaluate">Reads the required data and evaluates it. Throws if the data cannot be read.</param>
 internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<Problem?>> Evaluate)
 {
-    /// <summary>The command-line option that overrides this guard, or null if the guard cannot be overridden.</summary>
-    public string? Consent { get; init; }
-
     /// <summary>
     /// The offline version of this safety check, for <c>Plan --since</c>. It compares the checkout with a saved plan instead of the live
     /// cluster. This property is null if the check cannot work without AWS.
@@ -33,10 +36,10 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     public Func<PlannedChange, Problem?>? Since { get; init; }
 
     /// <summary>
-    /// True if this guard runs only in a plan or dry run. A real deployment does not need the guard, because the stage performs the same
-    /// check itself.
+    /// If set, Deploy skips this guard, and the text names the code that refuses instead. That code needs something that exists only
+    /// midway through a stage, such as the pushed image, so a plan or dry run can only predict its result.
     /// </summary>
-    public bool IsPartOfTheWork { get; init; }
+    public string? OnlyPredicts { get; init; }
 
     /// <summary>
     /// True if a plan or dry run may report this check as "not checked" when the required data cannot be read, for example for lack of a

@@ -2,6 +2,7 @@ using Quorum.Cluster.Deployments;
 using Quorum.Cluster.Records;
 using Quorum.Foundation;
 using Quorum.History;
+using Quorum.Images;
 using Quorum.Running.Unfinished;
 using Quorum.Settings;
 
@@ -18,14 +19,23 @@ internal static class HistoryGuards
 
     public static void List(GuardedRun run, Foreign foreign) => run.Removals!.List(foreign.Changes);
 
-    public static async Task<NextDeployment?> ReadNextAsync(GuardedRun run) => run.Removals is null
-        ? null
-        : await NextDeployment.ReadAsync(run.Context, await run.Image.TagAsync(run.Cancellation), run.Cancellation);
+    public static async Task<NextDeployment?> ReadNextAsync(GuardedRun run)
+    {
+        if (run.Removals is null) return null;
+
+        var tag = run.Results.Built?.Tag ?? await run.Image.TagAsync(run.Cancellation);
+        return await NextDeployment.ReadAsync(run.Context, tag, run.Cancellation);
+    }
 
     public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
 
-    public static async Task<Releases?> ReadReleaseAsync(GuardedRun run) =>
-        new(await run.Context.ReadDeployedOrEmptyAsync(run.Cancellation), run.Settings);
+    public static async Task<Releases?> ReadReleaseAsync(GuardedRun run)
+    {
+        var deployed = run.IsPreview
+            ? await run.Context.ReadDeployedOrEmptyAsync(run.Cancellation)
+            : await run.Context.Deployed.ReadAsync(run.Cancellation);
+        return new(deployed, run.Settings);
+    }
 
     public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 

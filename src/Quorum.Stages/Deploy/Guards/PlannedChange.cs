@@ -47,9 +47,13 @@ internal sealed class PlannedChange(QuorumSettings settings, EarlierCluster befo
     /// Refuses a Pulumi update that would harm the cluster, for example by shrinking a volume. The update is predicted by comparing the
     /// checkout with the saved plan that was passed to <c>--since</c>.
     /// </summary>
-    public Problem? UnsafeUpdate() => Together(
-        OtherStack() is null ? Problem.Of(RequireSafe) : null,
-        before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
+    public Problem? UnsafeUpdate()
+    {
+        var refusal = Together(
+            OtherStack() is null ? Problem.Of(RequireSafe) : null,
+            before.Present is { } present ? Problem.Of(() => SlotKeeping.Keep(settings.Infra, present, new())) : null);
+        return refusal is not null && refusal.Remedy.Uses("--allow") ? WithConsentInTheProfile(refusal) : refusal;
+    }
 
     public Problem? ImpossibleRoll() => Together(Problem.Of(NeverStarts()), Problem.Of(VersionWithShape()));
 
