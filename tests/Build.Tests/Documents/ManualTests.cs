@@ -31,6 +31,34 @@ public sealed class ManualTests
         Assert.All(named, name => Assert.NotEmpty(Ours.Show(name, Width)));
     }
 
+    [Theory]
+    [InlineData("Advice.Docs", """Advice\.Docs\("([^"]+)"\)""", "tear-down")]
+    [InlineData("DiagnosedProblem", """,\s+"([a-z-]+)"\)(;|\s+\{ IsLasting)""", "quorum-lost")]
+    [InlineData("DiagnosedProblem", """Page = "([^"]+)"[,;]""", "zone-lost")]
+    public void Advice_NamingAPage_NamesOneThatATeamHas(string inFilesWith, string pattern, string example)
+    {
+        var named = Directory.EnumerateFiles(Path.Combine(ProcessRun.Repository, "src"), "*.cs", SearchOption.AllDirectories)
+            .Select(File.ReadAllText)
+            .Where(source => source.Contains(inFilesWith, StringComparison.Ordinal))
+            .SelectMany(source => Regex.Matches(source, pattern))
+            .Select(match => match.Groups[1].Value)
+            .ToList();
+
+        Assert.Contains(example, named);
+        Assert.Empty(named.Except(OfATeam.Listed.Select(page => page.Name)));
+    }
+
+    /// <summary>The alarms that the first release deployed name these files, so the files cannot move.</summary>
+    [Theory]
+    [InlineData("docs/alarms.md")]
+    [InlineData("docs/snapshots.md")]
+    [InlineData("docs/runbooks/disk-full.md")]
+    [InlineData("docs/runbooks/expired-certificate.md")]
+    [InlineData("docs/runbooks/red.md")]
+    [InlineData("docs/runbooks/slot-will-not-start.md")]
+    [InlineData("docs/runbooks/zone-lost.md")]
+    public void Path_InADeployedAlarm_StillExists(string path) => Assert.Contains(path, Ours.Pages.Select(page => page.File));
+
     [Fact]
     public void Product_Anywhere_NamesNoPathThatATeamLacks() =>
         Assert.DoesNotContain(Shipped, line => Regex.IsMatch(line, @"(?<![\w/])(docs/\w|src/Quorum\S+\.cs\b)"));
@@ -45,14 +73,19 @@ public sealed class ManualTests
     [InlineData("docs/runbooks/README.md", "Runbooks")]
     public void Page_ByNameOrPath_IsShown(string name, string title) => Assert.StartsWith($"{title}\n═", Ours.Show(name, Width));
 
-    /// <summary>All pages of the releases 4be3468, 3a2204c and 8f32396.</summary>
+    /// <summary>The pages of every release up to 1.4.0.</summary>
     private const string Released = """
-        access alarms applications architecture benchmarks class-b-failure cluster-folder containers contents disk-full embedded-aws
-        expired-certificate first-year getting-to-aws https-certificate image infrastructure input lost-state mutation mutation-results
-        node-groups parameters quorum-lost real-node-results red rehearsal rehearsal-checks reshape reshaping-checks reshaping-rules
-        restore rights role-limits roll-comparison rollout rules runbooks runner-died secret-storage secrets security
-        slot-will-not-start snapshots speed ssm-access stuck-roll threats upgrading when-a-run-fails wrong-deploy your-repository
-        zone-lost
+        access alarms api-keys applications architecture backups benchmarks bigger-disk change-a-mapping changelog class-b-failure
+        clients cluster-folder company-account concepts connect-an-application containers contents disable-a-user disk-full
+        embedded-aws expired-certificate expiry failed-upgrade first-year from-a-fork from-opensearch getting-to-aws hand-over heap
+        history https-certificate image infrastructure input instance-type keystore kibana kibana-address log-shippers lost-state
+        metrics move-in mutation mutation-results node-groups parameters patch permissions plan plugin price profile prove-it
+        quorum-lost real-node-results records red refresh-staging region-lost rehearsal rehearsal-checks replicas reshape
+        reshaping-checks reshaping-rules restart restore restore-an-index rights role-limits roll-comparison rollout rules runbooks
+        runner-died search-template second-cluster secret-storage secrets security settings-per-profile sizes slot-lost
+        slot-will-not-start slow-dashboards slow-queries snapshots speed ssm-access stack status-json stuck-roll switch-off synonyms
+        tags targets tear-down testing threats upgrading warm-tier what-ends what-has-run when-a-run-fails workflows wrong-deploy
+        your-repository zone-lost
         """;
 
     [Fact]
