@@ -1,4 +1,4 @@
-# The scheduled tier of docs/testing.md, in the parts of .ci/run. The nightly run and each release call it.
+# The scheduled tier of docs/contributing/testing.md, in the parts of .ci/run. The nightly run and each release call it.
 name: long-tests
 on:
   workflow_call:

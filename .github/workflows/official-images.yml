@@ -1,4 +1,5 @@
-# A deployment, what needs real security, Kibana, and an upgrade to 9.x, on the embedded AWS with the official images: see docs/containers.md.
+# A deployment, what needs real security, Kibana, and an upgrade to 9.x, on the embedded AWS with the official images.
+# See docs/contributing/real-node-results.md.
 name: official images
 on:
   pull_request:

@@ -7,7 +7,7 @@ internal sealed partial class Page
 {
     private readonly HashSet<string> _ran = new(StringComparer.Ordinal);
 
-    /// <param name="parts">A file, or sections that read as one page: <c>docs/restore.md#Give up a shard</c>.</param>
+    /// <param name="parts">A file, or sections that read as one page: <c>docs/guides/restore.md#Give up a shard</c>.</param>
     public Page(params string[] parts)
     {
         Name = string.Join(", ", parts);

@@ -4,7 +4,7 @@ namespace Quorum.Rehearsal.Tests;
 internal sealed class Docs(string page)
 {
     public static readonly Docs Planted = new("../tests/Quorum.Rehearsal.Tests/planted-bugs.md");
-    public static readonly Docs Comparison = new("reference/roll-comparison.md");
+    public static readonly Docs Comparison = new("reference/benchmarks.md");
     public static readonly Docs Rules = new("reference/rules.md");
 
     private readonly string _path = Path.Combine(Root(), "docs", page);

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Team.Tests;
 
 /// <summary>
-/// Upgrades a repository that an earlier release created to this checkout's packages, as docs/your-repository.md describes.
+/// Upgrades a repository that an earlier release created to this checkout's packages, as docs/getting-started/your-repository.md describes.
 /// </summary>
 public sealed class ReleasedRepositoryTests(Workstation desk) : IClassFixture<Workstation>
 {

@@ -4,7 +4,9 @@ using System.Text.RegularExpressions;
 
 namespace Team.Tests;
 
-/// <summary>Tests the instructions in docs/your-repository.md and docs/from-a-fork.md, with real packages in a local NuGet feed.</summary>
+/// <summary>
+/// Tests the instructions in docs/getting-started/your-repository.md and docs/from-a-fork.md, with real packages in a local NuGet feed.
+/// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 [Trait("Weight", "40")]
 [Trait("Fixture", nameof(TeamRepositoryTests))]

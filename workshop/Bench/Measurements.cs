@@ -32,7 +32,9 @@ internal sealed record Measurements(string Root, int Runs)
         Console.WriteLine(row.ToMarkdown());
     }
 
-    /// <summary>Writes <c>bench.json</c> and <c>bench.md</c>. When publishing, also updates results.md and docs/benchmarks.md.</summary>
+    /// <summary>
+    /// Writes <c>bench.json</c> and <c>bench.md</c>. When publishing, also updates results.md and docs/reference/benchmarks.md.
+    /// </summary>
     public void Save(bool publish)
     {
         var artifacts = Directory.CreateDirectory(Path.Combine(Root, "artifacts")).FullName;
@@ -46,7 +48,7 @@ internal sealed record Measurements(string Root, int Runs)
         var note = isComplete ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
         File.WriteAllText(page, table.With($"{(isComplete ? Caption() : table.Caption)}\n\n{Row.Header}", Points.All.Keys, Lines(note)));
 
-        var manual = Path.Combine(Root, "docs", "benchmarks.md");
+        var manual = Path.Combine(Root, "docs", "reference", "benchmarks.md");
         File.WriteAllText(manual, UsersTable.Into(File.ReadAllText(manual), new(File.ReadAllText(page))));
     }
 

@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Bench;
 
-/// <summary>The table in results.md or docs/benchmarks.md. Each heading names the benchmark that produced the rows below it.</summary>
+/// <summary>
+/// The table in results.md or docs/reference/benchmarks.md. Each heading names the benchmark that produced the rows below it.
+/// </summary>
 internal sealed partial class PublishedTable(string page)
 {
     private const string Start = "<!-- bench:start -->", End = "<!-- bench:end -->";

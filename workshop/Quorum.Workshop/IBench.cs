@@ -4,7 +4,7 @@ using Quorum.Settings;
 
 namespace Quorum.Workshop;
 
-/// <summary>The numbers of docs/benchmarks.md, measured beside what people would use instead.</summary>
+/// <summary>The numbers of docs/reference/benchmarks.md, measured beside what people would use instead.</summary>
 public interface IBench : IStage
 {
     [Parameter(
@@ -16,7 +16,7 @@ public interface IBench : IStage
     [Parameter("Bench: how many times each short benchmark runs; 3 when not given")]
     string? BenchRuns => TryGetValue(() => BenchRuns);
 
-    [Parameter("Bench: also writes the results to docs/benchmarks.md")]
+    [Parameter("Bench: also writes the results to docs/reference/benchmarks.md")]
     bool BenchPublish => TryGetValue<bool?>(() => BenchPublish) ?? false;
 
     Target Bench => _ => _

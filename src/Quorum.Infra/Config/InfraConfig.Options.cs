@@ -40,7 +40,7 @@ public sealed partial record InfraConfig
     public string MasterInstanceType { get; init; } = "m6i.large";
 
     [Option(
-        "[instance types to try in order](runbooks/zone-lost.md) when a zone has no capacity for a slot's usual type",
+        "[instance types to try in order](../runbooks/zone-lost.md) when a zone has no capacity for a slot's usual type",
         Example = "m6a.large,m5.large",
         Quiet = true)]
     internal IReadOnlyList<string> FallbackInstanceTypes { get; init; } = [];
@@ -49,7 +49,7 @@ public sealed partial record InfraConfig
     [Range(MinVolume, MaxVolume)]
     public int VolumeSize { get; init; } = 100;
 
-    [Option("IOPS of each volume, [limited by the volume's size](node-groups.md#keys)")]
+    [Option("IOPS of each volume, [limited by the volume's size](../guides/node-groups.md#keys)")]
     [Range(MinIops, MaxIops)]
     public int VolumeIops { get; init; } = 3000;
 
@@ -62,14 +62,14 @@ public sealed partial record InfraConfig
     public int MasterVolumeSize { get; init; } = 20;
 
     [Option(
-        "the slots' AMI; defaults to [the AMI in `infra/ami.lock.json`](getting-to-aws.md#8-amis) if one is pinned, "
+        "the slots' AMI; defaults to [the AMI in `infra/ami.lock.json`](../getting-started/getting-to-aws.md#8-amis) if one is pinned, "
             + "otherwise to the AMI that AWS recommends for ECS. "
             + "Tag your own AMI with `quorum:cluster` = the cluster's name, so that GitHub's deploy role can launch it",
         Example = "ami-0123456789abcdef0")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string AmiId { get; init; } = "";
 
-    [Option("[groups of slots](node-groups.md) as JSON; a value that a group omits defaults to the cluster-wide setting")]
+    [Option("[groups of slots](../guides/node-groups.md) as JSON; a value that a group omits defaults to the cluster-wide setting")]
     public string NodeGroups { get; init; } = "";
 
     [Option(
@@ -109,7 +109,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "creates an internal Network Load Balancer that forwards TCP port 9200 to [the slots that serve "
-            + "clients](node-groups.md#the-load-balancer)")]
+            + "clients](../guides/node-groups.md#the-load-balancer)")]
     public bool LoadBalancer { get; init; } = true;
 
     [Option(
@@ -134,7 +134,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "the bastion's AMI; defaults to the slots' AMI. If the bastion has a different processor architecture, "
-            + "it uses [the ECS-optimised AMI](getting-to-aws.md#8-amis) for that architecture",
+            + "it uses [the ECS-optimised AMI](../getting-started/getting-to-aws.md#8-amis) for that architecture",
         Example = "ami-0123456789abcdef1")]
     [Matches(EcsAmi.IdPattern, "an AMI id, e.g. ami-0123456789abcdef0, or nothing")]
     public string BastionAmiId { get; init; } = "";
@@ -143,7 +143,8 @@ public sealed partial record InfraConfig
     public string BastionSshCidr { get; init; } = "";
 
     [Option(
-        "`IPv4:port` of a remote cluster to [reindex from](from-opensearch.md); allows outbound connections from the nodes to that address",
+        "`IPv4:port` of a remote cluster to [reindex from](../guides/from-opensearch.md); "
+        + "allows outbound connections from the nodes to that address",
         Example = "10.7.0.15:9200",
         Quiet = true)]
     public string ReindexFrom { get; init; } = "";
@@ -157,7 +158,7 @@ public sealed partial record InfraConfig
     [Matches($@"^own\z|{KeyArn}", "\"aws\" (AWS-managed keys), \"own\" (Quorum creates a key), or the ARN of a KMS key, not an alias")]
     public string KmsKey { get; init; } = "aws";
 
-    [Option("the SSM parameter with [your own certificate for port 9200](https-certificate.md)")]
+    [Option("the SSM parameter with [your own certificate for port 9200](../guides/https-certificate.md)")]
     public string HttpsCertificate { get; init; } = "";
 
     [Option(
@@ -173,14 +174,15 @@ public sealed partial record InfraConfig
     public string IamPath { get; init; } = "/";
 
     [Option(
-        "[tags for every resource that Quorum creates](tasks/tags.md)",
+        "[tags for every resource that Quorum creates](../tasks/tags.md)",
         Example = """{"Cost Center":"4711","Owner":"team=search"}""",
         IsJson = true,
         Quiet = true)]
     public IReadOnlyDictionary<string, string> Tags { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     [Option(
-        "keys of [tags added outside Quorum](company-account.md#what-others-add), which Quorum ignores; a final `*` matches any suffix",
+        "keys of [tags added outside Quorum](../getting-started/company-account.md#what-others-add), which Quorum ignores; "
+        + "a final `*` matches any suffix",
         Example = """["Patch Group","backup:*"]""",
         IsJson = true,
         Quiet = true)]
@@ -188,13 +190,13 @@ public sealed partial record InfraConfig
     internal IReadOnlyList<string> IgnoreTags { get; init; } = [];
 
     [Option(
-        "bash commands to run on [each new instance](company-account.md#your-own-ami)",
+        "bash commands to run on [each new instance](../getting-started/company-account.md#your-own-ami)",
         Example = """["systemctl enable --now company-agent"]""",
         IsJson = true,
         Quiet = true)]
     internal IReadOnlyList<string> BootCommands { get; init; } = [];
 
-    [Option("time between [snapshots](snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
+    [Option("time between [snapshots](../snapshots.md): `nightly`, or an interval from `15m` to `12h`", Example = "30m", Quiet = true)]
     [Matches(SnapshotSchedule.IntervalForm, SnapshotSchedule.Intervals)]
     public string SnapshotInterval { get; init; } = SnapshotSchedule.Nightly;
 
@@ -202,7 +204,7 @@ public sealed partial record InfraConfig
     [Range(2, 3650)]
     public int SnapshotDays { get; init; } = 14;
 
-    [Option("`BUCKET@REGION` of [a second snapshot repository](backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
+    [Option("`BUCKET@REGION` of [a second snapshot repository](../guides/backups.md)", Example = "acme-backups@eu-west-3", Quiet = true)]
     [Matches(Config.BackupBucket.Form, "a bucket's name and its region, e.g. acme-backups@eu-west-3")]
     public string BackupBucket { get; init; } = "";
 
@@ -230,7 +232,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "up to two S3 buckets or folders (`my-backups/prod`), in any region, from which the nodes may read snapshots for a "
-            + "[restore](restore.md) or a [migration](move-in.md)",
+            + "[restore](../guides/restore.md) or a [migration](../guides/move-in.md)",
         Example = "my-backups/prod")]
     public IReadOnlyList<string> RestoreFrom { get; init; } = [];
 
@@ -245,7 +247,7 @@ public sealed partial record InfraConfig
     public string AlarmTopicArn { get; init; } = "";
 
     [Option(
-        "email addresses that [receive the alarms](alarms.md)",
+        "email addresses that [receive the alarms](../alarms.md)",
         Example = "ops@example.org",
         SeparatingPlus = @"(?<=@[^,+]*)\+",
         Quiet = true)]
@@ -255,14 +257,14 @@ public sealed partial record InfraConfig
     [Option("the image's ECR repository")]
     public string RepositoryName { get; init; } = "quorum/elasticsearch";
 
-    [Option("creates the resources that [Kibana](kibana.md) needs", Quiet = true)]
+    [Option("creates the resources that [Kibana](../guides/kibana.md) needs", Quiet = true)]
     public bool Kibana { get; init; }
 
-    [Option("memory of [Kibana's task](tasks/slow-dashboards.md) in GiB, 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
+    [Option("memory of [Kibana's task](../tasks/slow-dashboards.md) in GiB, 2 to 16", Example = "4", Needs = "kibana", Quiet = true)]
     [Range(KibanaSize.LeastGiB, KibanaSize.MostGiB)]
     internal int KibanaMemory { get; init; } = KibanaSize.LeastGiB;
 
-    [Option("host name in [Kibana's address](tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
+    [Option("host name in [Kibana's address](../tasks/kibana-address.md)", Example = "kibana.example.com", Needs = "kibana", Quiet = true)]
     [Matches(HostName, "a host name in lower case, without https:// or a path, e.g. kibana.example.com")]
     internal string KibanaHost { get; init; } = "";
 
@@ -290,7 +292,7 @@ public sealed partial record InfraConfig
 
     [Option(
         "the GitHub repository that may deploy, as `owner@owner-id/repository@repository-id` "
-            + "([how to find the ids](getting-to-aws.md#4-the-profile)); if empty, GitHub gets no access",
+            + "([how to find the ids](../getting-started/getting-to-aws.md#4-the-profile)); if empty, GitHub gets no access",
         Example = "octo-org@1234/search@9012")]
     public string GitHubRepository { get; init; } = "";
 
@@ -307,7 +309,8 @@ public sealed partial record InfraConfig
     public bool CreateGitHubProvider { get; init; } = true;
 
     [Option(
-        "[where Pulumi keeps its state](getting-to-aws.md#4-the-profile); defaults to the backend chosen by `pulumi login`. "
+        "[where Pulumi keeps its state](../getting-started/getting-to-aws.md#4-the-profile); "
+        + "defaults to the backend chosen by `pulumi login`. "
             + "If you specify an S3 bucket, the IAM roles for GitHub Actions get access to this cluster's state there",
         Example = "s3://state/search")]
     public string StateBackend { get; init; } = "";

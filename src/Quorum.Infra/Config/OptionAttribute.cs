@@ -4,7 +4,7 @@ namespace Quorum.Infra.Config;
 
 /// <summary>
 /// Declares a property of <see cref="InfraConfig"/> as a configuration key. The parser, the validator, the JSON schema, the table in
-/// docs/profile.md and the property tests all read this declaration.
+/// docs/reference/profile.md and the property tests all read this declaration.
 /// </summary>
 /// <param name="meaning">The key's description for the manual and the JSON schema, in Markdown.</param>
 [AttributeUsage(AttributeTargets.Property)]

@@ -27,6 +27,7 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["mutation"] = "testing",
         ["mutation-results"] = "testing",
         ["rights"] = "permissions",
+        ["roll-comparison"] = "benchmarks",
         ["speed"] = "benchmarks",
         ["what-ends"] = "expiry",
     };

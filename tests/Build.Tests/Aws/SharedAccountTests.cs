@@ -54,7 +54,7 @@ public sealed partial class SharedAccountTests
 
     private static void TakeOptionsOfTheGuide(RepositoryCopy copy, string profile)
     {
-        var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-to-aws.md"));
+        var guide = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
         var file = $".nuke/parameters.{profile}.json";
         var options = Options().Match(guide, guide.IndexOf($"In `{file}`:", StringComparison.Ordinal)).Groups[1].Value
             .Replace("OWNER@OWNER-ID/NAME@ID", AwsAccount.Repository, StringComparison.Ordinal)

@@ -7,7 +7,7 @@ public sealed class NodeGroupInputTests
 {
     private static readonly string[] Examples =
     [
-        .. Regex.Matches(File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "node-groups.md")), "(?s)```json(.*?)```")
+        .. Regex.Matches(File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "guides", "node-groups.md")), "(?s)```json(.*?)```")
             .Select(example => $"{{ {example.Groups[1]} }}"),
     ];
 

@@ -56,12 +56,13 @@ public sealed class ApprovedTests
                 parameter => local.TryGetValue(parameter.Key, out var value)
                     ? $"| `--{Kebab(parameter.Key)}` | `{value}` | {parameter.Value} |"
                     : $"| `--{Kebab(parameter.Key)}` | {parameter.Value} |");
-        Match("docs/parameters.md", $"""
+        Match("docs/reference/parameters.md", $"""
             # Parameters
 
             `--slots-per-zone` is `SlotsPerZone` in a file, and `SLOTS_PER_ZONE` in the environment. If a parameter is set in several
             places, the first of these applies: command line, environment, `.nuke/parameters.<profile>.json`, `.nuke/parameters.json`.
-            See also [how input is read](input.md), and [Concepts](concepts.md) for profile, login, roll, bastion and smoke test.
+            See also [how input is read](input.md), and [Concepts](../getting-started/concepts.md)
+            for profile, login, roll, bastion and smoke test.
 
             ## Preset in `.nuke/parameters.json`
 
@@ -90,11 +91,11 @@ public sealed class ApprovedTests
         var texts = Regex.Matches(help, @"(?m)^  ([A-Z]\w+).*\n    (\S.*)$").ToDictionary(row => row.Groups[1].Value, row => row.Groups[2]);
         var rows = BuildSchema.Targets.Order(StringComparer.Ordinal)
             .ToLookup(BuildSchema.OfTheWorkshop.Contains, target => $"| `{target}` | {texts[target]} |");
-        Match("docs/targets.md", $"""
+        Match("docs/reference/targets.md", $"""
             # Targets
 
             A target is a command of the build, such as `./build.sh Status`. Add `--help` to see [its parameters](parameters.md).
-            [Concepts](concepts.md) explains slot, roll, login and embedded AWS.
+            [Concepts](../getting-started/concepts.md) explains slot, roll, login and embedded AWS.
 
             `Deploy` runs five stages: `BuildImage`, `PushToEcr`, `ProvisionInfra`, `RollService` and `SmokeTestCluster`.
             A stage also runs those that it depends on, so `RollService` can change the infrastructure too.

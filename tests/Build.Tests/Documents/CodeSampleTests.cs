@@ -5,11 +5,11 @@ namespace Build.Tests.Documents;
 /// <summary>Compiles and runs the documentation's C# samples exactly as they are written.</summary>
 public sealed partial class CodeSampleTests
 {
-    private const string SingleStages = "docs/your-repository.md#Use individual stages";
-    private const string Resource = "docs/your-repository.md#Add a resource";
-    private const string Transformation = "docs/company-account.md#Change any resource";
+    private const string SingleStages = "docs/getting-started/your-repository.md#Use individual stages";
+    private const string Resource = "docs/getting-started/your-repository.md#Add a resource";
+    private const string Transformation = "docs/getting-started/company-account.md#Change any resource";
     private const string Command = "CONTRIBUTING.md#Add a command";
-    private const string OfARotationTrial = "docs/clients.md#.NET";
+    private const string OfARotationTrial = "docs/guides/clients.md#.NET";
 
     [Fact]
     public void Samples_OfAllPages_AreRunByThisClass()

@@ -34,7 +34,7 @@ public sealed class CommandTests
     public async Task Page_OfAFailedRun_NamesEveryStageAndEveryEnd()
     {
         var page = await File.ReadAllTextAsync(
-            Path.Combine(ProcessRun.Repository, "docs", "when-a-run-fails.md"), TestContext.Current.CancellationToken);
+            Path.Combine(ProcessRun.Repository, "docs", "guides", "when-a-run-fails.md"), TestContext.Current.CancellationToken);
         var rows = page[page.IndexOf("| what failed |", StringComparison.Ordinal)..].Split('\n')
             .TakeWhile(line => line.StartsWith('|'))
             .Skip(2)

@@ -4,10 +4,10 @@ using Quorum.Workshop.Packing;
 
 namespace Build.Tests.Documents;
 
-/// <summary>Tests the section of docs/your-repository.md that explains how to put a new repository on GitHub.</summary>
+/// <summary>Tests the section of docs/getting-started/your-repository.md that explains how to put a new repository on GitHub.</summary>
 public sealed partial class GitHubSetUpTests
 {
-    private static readonly string Section = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "your-repository.md"))
+    private static readonly string Section = new Page("docs/getting-started/your-repository.md").Text
         .Split("\n## ")
         .Single(section => section.StartsWith("Put it on GitHub", StringComparison.Ordinal));
 

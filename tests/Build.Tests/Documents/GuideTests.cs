@@ -5,8 +5,8 @@ using Build.Tests.Workflows;
 namespace Build.Tests.Documents;
 
 /// <summary>
-/// docs/getting-to-aws.md, followed from top to bottom on an empty machine: each line is run as it is written. The AWS CLI reads its own;
-/// the other programs have doubles that know what there is already.
+/// docs/getting-started/getting-to-aws.md, followed from top to bottom on an empty machine: each line is run as it is written. The AWS
+/// CLI reads its own; the other programs have doubles that know what there is already.
 /// </summary>
 [Trait(Tier.Name, Tier.Scheduled)]
 public sealed partial class GuideTests
@@ -71,7 +71,7 @@ public sealed partial class GuideTests
     /// <summary>Code lines, the files that the text names in front of them, and the step that protects main.</summary>
     private static IEnumerable<string> Lines()
     {
-        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-to-aws.md"));
+        var text = File.ReadAllText(Path.Combine(ProcessRun.Repository, "docs", "getting-started", "getting-to-aws.md"));
         foreach (var (placeholder, value) in OfTheReader) text = text.Replace(placeholder, value, StringComparison.Ordinal);
         text = Options().Replace(text, options => options.Value.ReplaceLineEndings(" "));
         return Line()

@@ -5,7 +5,7 @@ namespace Build.Tests.Documents;
 /// <summary>The pages list the tools and permissions that a reader needs to follow them.</summary>
 public sealed class PrerequisiteTests
 {
-    private const string Guide = "docs/getting-to-aws.md";
+    private const string Guide = "docs/getting-started/getting-to-aws.md";
 
     /// <summary>Commands that need no installation, because the shell or the checkout provides them.</summary>
     private static readonly string[] AlwaysThere = ["eval"];

@@ -5,7 +5,7 @@ using Quorum.Settings;
 
 namespace Infra.Tests.Config;
 
-/// <summary>What <c>docs/infrastructure.md</c> says is what the program does.</summary>
+/// <summary>What <c>docs/reference/infrastructure.md</c> says is what the program does.</summary>
 public sealed class ReadmeTests
 {
     private static readonly string Text = Configs.Data("infra-readme.md");
@@ -17,7 +17,7 @@ public sealed class ReadmeTests
     public void Configuration_EveryKey_IsDescribedWithItsDefault(string page, bool isOfAProfile)
     {
         const string head = "| Key | Default | Meaning |\n| --- | --- | --- |\n";
-        var file = Path.Combine(SecurityDocumentTests.Docs, page);
+        var file = Path.Combine(SecurityDocumentTests.Docs, "reference", page);
         var keys = InfraConfigKeys.All.Where(key => InfraOptions.Keys.Contains(key.Name) == isOfAProfile);
         var table = head + string.Concat(keys.Select(Row));
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1")

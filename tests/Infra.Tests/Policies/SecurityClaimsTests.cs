@@ -5,7 +5,7 @@ using Quorum.Provisioning;
 
 namespace Infra.Tests.Policies;
 
-/// <summary>Checks what docs/security.md and docs/reference/role-limits.md say about the roles against their policies.</summary>
+/// <summary>Checks what docs/guides/security.md and docs/reference/role-limits.md say about the roles against their policies.</summary>
 public sealed class SecurityClaimsTests
 {
     private static readonly InfraConfig Config = Configs.Full;
@@ -83,7 +83,8 @@ public sealed class SecurityClaimsTests
             if (touched.Any(resource => ProvisioningRights.ByHand.Contains(resource.Type))) needing.Add(key.Name);
         }
 
-        Assert.Equal(string.Join(' ', Code(Text("security.md", "options").Split("\n\n")[1]).Order()), string.Join(' ', needing.Order()));
+        var listed = Code(Text("guides/security.md", "options").Split("\n\n")[1]);
+        Assert.Equal(string.Join(' ', listed.Order()), string.Join(' ', needing.Order()));
     }
 
     /// <summary>Cells of the rows of the table that stands behind <c>&lt;!-- name --&gt;</c>.</summary>

@@ -25,7 +25,7 @@ public sealed class UnfinishedWorkRulesTests
     [Fact]
     public void Manual_OnUnfinishedCommands_HasTheTable()
     {
-        var file = Path.Combine(Repository.Root, "docs", "when-a-run-fails.md");
+        var file = Path.Combine(Repository.Root, "docs", "guides", "when-a-run-fails.md");
         var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(UnfinishedWorkRules.Table.Select(Row))}";
         var place = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, place.Replace(Page(), table));

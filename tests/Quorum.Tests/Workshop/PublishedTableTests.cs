@@ -15,7 +15,7 @@ public sealed class PublishedTableTests
     [Fact]
     public void Table_OfTheManual_IsMadeFromTheResultsWithoutAims()
     {
-        var page = File.ReadAllText(Path.Combine(Root, "docs", "benchmarks.md")).ReplaceLineEndings("\n");
+        var page = File.ReadAllText(Path.Combine(Root, "docs", "reference", "benchmarks.md")).ReplaceLineEndings("\n");
 
         Assert.Equal(UsersTable.Into(page, new(File.ReadAllText(Path.Combine(Bench, "results.md")))), page);
         Assert.DoesNotMatch(@"\b(missed|met)\b", page);

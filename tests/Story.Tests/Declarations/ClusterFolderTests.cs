@@ -54,7 +54,7 @@ public sealed class ClusterFolderTests : LabScenario
         ("users.yml", "orders:\n  application: true\ngrace:\n  roles: [auditor]\n", "/_security/user/grace-a", "auditor"),
     ];
 
-    private readonly Page _page = new("docs/cluster-folder.md");
+    private readonly Page _page = new("docs/guides/cluster-folder.md");
 
     [Fact]
     [FromNothing]

@@ -17,13 +17,13 @@ public sealed class FirstYearTests : LabScenario
     private const string Shop = "./build.sh Application --profile prod --application-name shop";
     private const string Ann = "./build.sh Reader --reader-name ann";
 
-    private readonly Page _logins = new("docs/access.md");
+    private readonly Page _logins = new("docs/guides/access.md");
 
     private readonly Page _page = new(
-        "docs/access.md#Find a busy node",
-        "docs/access.md#Add capacity",
-        "docs/upgrading.md#Upgrade Elasticsearch",
-        "docs/restore.md#Move to another account");
+        "docs/guides/access.md#Find a busy node",
+        "docs/guides/access.md#Add capacity",
+        "docs/guides/upgrading.md#Upgrade Elasticsearch",
+        "docs/guides/restore.md#Move to another account");
 
     [Fact]
     public async Task Page_TaskByTask_EndsWithTheDataInAnotherAccount()

@@ -29,7 +29,7 @@ public sealed class ApiKeyTests : LabScenario
 
     private static readonly string[] ByCommands = ["--cluster-access", "ssm"];
 
-    private readonly Page _page = new("docs/api-keys.md");
+    private readonly Page _page = new("docs/guides/api-keys.md");
 
     [Fact]
     [NeedsProcess("the sample programs")]
@@ -59,7 +59,7 @@ public sealed class ApiKeyTests : LabScenario
     public async Task Key_AfterRotateSecrets_WorksAndStillFollowsItsPermissions()
     {
         using var before = await LabLogins.OfAsync(Lab);
-        var page = new Page("docs/log-shippers.md");
+        var page = new Page("docs/guides/log-shippers.md");
         await before.RunAsync(page.Take("./build.sh Shipper --shipper-name filebeat --shipper-indices \"logs-*\" --login-key true"));
         var key = await before.KeyAsync("filebeat");
 

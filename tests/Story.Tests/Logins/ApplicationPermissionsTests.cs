@@ -18,7 +18,7 @@ public sealed class ApplicationPermissionsTests : LabScenario
 {
     private const string Shop = "./build.sh Application --application-name shop", Rollover = "indices:admin/rollover";
 
-    private readonly Page _page = new("docs/access.md");
+    private readonly Page _page = new("docs/guides/access.md");
 
     [Fact]
     public async Task Application_New_HasRolloverOnlyOnRequest()

@@ -21,7 +21,7 @@ public sealed class ApplicationTests : LabScenario
         "samples", "an application indexes a document and finds it with its API key, in C#, Python and JavaScript",
         story => story.SamplesWithOnlyAKeyAsync());
 
-    private readonly Page _page = new("docs/access.md");
+    private readonly Page _page = new("docs/guides/access.md");
 
     [Fact]
     [NeedsProcess("the sample programs", Tier.Scheduled)]

@@ -4,7 +4,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.Moving;
 
 /// <summary>
-/// Runs a migration that is generated from a seed, and checks the four properties in <c>docs/move-in.md</c>.
+/// Runs a migration that is generated from a seed, and checks the four properties in <c>docs/guides/move-in.md</c>.
 /// The indices move all at once, or in two parts.
 /// </summary>
 internal sealed class GeneratedMove

@@ -3,8 +3,8 @@ using Quorum.Stories.Logins;
 namespace Quorum.Stories.Real;
 
 /// <summary>
-/// Runs the client samples of <c>docs/clients.md</c> whose packages are available. Like an application, a sample gets new environment
-/// variables only when it is restarted.
+/// Runs the client samples of <c>docs/guides/clients.md</c> whose packages are available. Like an application, a sample gets new
+/// environment variables only when it is restarted.
 /// </summary>
 internal sealed class ElasticClients(Lab lab) : IDisposable
 {
@@ -27,7 +27,8 @@ internal sealed class ElasticClients(Lab lab) : IDisposable
     {
         Assert.True(Directory.Exists(NodeModules), "QUORUM_NODE_CLIENT must name a node_modules that has @elastic/elasticsearch");
         Directory.CreateSymbolicLink(Path.Combine(_folder, "node_modules"), NodeModules);
-        foreach (var (file, text) in new Page("docs/clients.md").Files) await File.WriteAllTextAsync(Path.Combine(_folder, file), text);
+        foreach (var (file, text) in new Page("docs/guides/clients.md").Files)
+            await File.WriteAllTextAsync(Path.Combine(_folder, file), text);
 
         var build = await RunAsync("dotnet", ["build", "hello.cs", "--output", "built", "--disable-build-servers"]);
         Assert.True(build.ExitCode == 0, build.All);

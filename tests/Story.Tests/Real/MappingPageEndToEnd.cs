@@ -11,7 +11,8 @@ internal sealed partial class MappingPageEndToEnd(Lab lab, int port)
 
     public static readonly EndToEndTest Trial = new("change-a-mapping", "an application may follow the page to each of its ends", RunAsync);
 
-    private readonly string[] _lines = [.. ShellLine.Matches(new Page("docs/change-a-mapping.md").Text).Select(match => match.Value)];
+    private readonly string[] _lines =
+        [.. ShellLine.Matches(new Page("docs/guides/change-a-mapping.md").Text).Select(match => match.Value)];
 
     [GeneratedRegex(@"\bes(\(\)| [A-Z]+) [^`\n]+")]
     private static partial Regex ShellLine { get; }

@@ -29,7 +29,7 @@ public sealed class RestoreTests : LabScenario
         "restore-short", "a deleted index comes back with its checksum, and without a filter that no node matches",
         story => story.Index_WhoseFilterMatchesNoNode_IsRestoredWithoutIt());
 
-    private readonly Page _page = new("docs/restore.md");
+    private readonly Page _page = new("docs/guides/restore.md");
 
     [Fact]
     [NeedsProcess("the bastion's shell")]

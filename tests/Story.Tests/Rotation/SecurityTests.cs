@@ -97,7 +97,7 @@ public sealed class SecurityTests : LabScenario
     [NeedsProcess("the bastion's shell", Tier.Scheduled)]
     public async Task RotateSecrets_EndedAgainAndAgain_GoesOnAndNobodyIsEverLockedOut()
     {
-        var page = new Page("docs/secrets.md#Rotation");
+        var page = new Page("docs/guides/secrets.md#Rotation");
         var direct = Lab.By(page.Take("./build.sh RotateSecrets"));
         var ssm = direct with { Access = "ssm" };
         var before = (Smoke: await LoginAsync(ClusterUse.Smoke), Admin: await LoginAsync(ClusterUse.Admin));

@@ -45,7 +45,7 @@ public sealed class RestoreTimeTests : LabScenario
     {
         const string command = "./build.sh RestoreData --profile prod --restore-indices books --restore-prefix before- "
             + "--restore-before 2027-01-31T14:05Z";
-        var words = new Page("docs/restore.md#Restore as of a time").Take(command);
+        var words = new Page("docs/guides/restore.md#Restore as of a time").Take(command);
 
         Assert.Contains("lies in the future", (await Lab.RunAsync(words)).Output, StringComparison.Ordinal);
         var early = await Lab.RunAsync([.. words[..^1], "2020-01-31T14:05Z"]);

@@ -45,7 +45,7 @@ public sealed class SnapshotSettingsTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Backup_OfThePage_IsProvedAndLeavesItsFilesWhenItIsGivenUp()
     {
-        var page = new Page("docs/backups.md");
+        var page = new Page("docs/guides/backups.md");
         Lab.EditAsShownOn(page);
         foreach (var command in page.Commands) await Lab.MustAsync(page.Take(command));
 

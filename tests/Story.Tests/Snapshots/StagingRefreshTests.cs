@@ -19,7 +19,7 @@ public sealed class StagingRefreshTests : LabScenario
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Staging_ByTheOneCommand_GetsProdsDataAgainAndAgain()
     {
-        var page = new Page("docs/refresh-staging.md");
+        var page = new Page("docs/guides/refresh-staging.md");
         var refresh = page.Take(page.Commands[^1]);
         await Lab.SendAsync("PUT", "/logs-1", """{"settings":{"number_of_replicas":4},"aliases":{"logs":{"is_write_index":true}}}""");
         await Lab.SendAsync("PUT", "/_index_template/events", EventsTemplate);
@@ -58,7 +58,7 @@ public sealed class StagingRefreshTests : LabScenario
     [Fact]
     public async Task Staging_ThatRestoresProdsGlobalState_KeepsNoneOfItsPolicies()
     {
-        await DeployStagingAsync(new("docs/refresh-staging.md"));
+        await DeployStagingAsync(new("docs/guides/refresh-staging.md"));
 
         await Lab.MustAsync("RestoreData --restore-from quorum-prod");
 
@@ -76,7 +76,7 @@ public sealed class StagingRefreshTests : LabScenario
         await Lab.CreateIndexAsync(mounted);
         await Lab.FillAsync("restored-books");
         await Lab.MustAsync("Snapshot");
-        await DeployStagingAsync(new("docs/refresh-staging.md"));
+        await DeployStagingAsync(new("docs/guides/refresh-staging.md"));
 
         var refused = await Lab.RunAsync("RestoreData --restore-from quorum-prod --dry-run");
 

@@ -19,7 +19,9 @@ internal sealed partial class EndToEndChoice(string? given, bool isSimulated)
         "first-deployment-8.16", "upgrade-8.16-8.17", "refuse-downgrade", "first-day-9.5",
     ];
 
-    /// <summary>Name prefixes of the end-to-end tests that cannot use Elastic's images. <c>docs/containers.md</c> says why.</summary>
+    /// <summary>
+    /// Name prefixes of the end-to-end tests that cannot use Elastic's images. <c>docs/contributing/real-node-results.md</c> says why.
+    /// </summary>
     private static readonly string[] NeedTestImages = ["laptop", "recorded-"];
 
     private readonly string[] _names =

@@ -6,7 +6,9 @@ using Quorum.Stories.Logins;
 
 namespace Quorum.Stories.Real.Outsiders;
 
-/// <summary>Runs the exporter and Prometheus as docs/metrics.md describes, except for the port, folder and scrape interval.</summary>
+/// <summary>
+/// Runs the exporter and Prometheus as docs/guides/metrics.md describes, except for the port, folder and scrape interval.
+/// </summary>
 internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
 {
     public static readonly EndToEndTest Trial = new(
@@ -22,7 +24,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
             + "indexing_pressure/store,docs,indexing,get,search,merge,refresh,flush,warmer,query_cache,fielddata,translog",
     ];
 
-    private readonly Page _page = new("docs/metrics.md");
+    private readonly Page _page = new("docs/guides/metrics.md");
     private readonly List<Process> _processes = [];
     private readonly HttpClient _prometheus = new() { BaseAddress = new($"http://127.0.0.1:{TestPorts.Free()}") };
 

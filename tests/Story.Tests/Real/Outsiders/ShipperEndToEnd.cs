@@ -24,7 +24,7 @@ internal static partial class ShipperEndToEnd
     /// <summary>Replays requests taken from the source code of libbeat, Filebeat's filesets and logstash-output-elasticsearch.</summary>
     private static async Task<EndToEndResult> ReplayAsync(Lab lab)
     {
-        var page = new Page("docs/log-shippers.md");
+        var page = new Page("docs/guides/log-shippers.md");
         var stream = FilebeatsIndex.Match(page.Files["filebeat.yml"]).Value;
 
         // The test nodes lack Elastic's built-in index template for logs-*-*.

@@ -45,7 +45,7 @@ internal static partial class RoleTests
         await node.RequireRefusedAsync([smoke, metrics, monitoring, await node.UserAsync(ClusterUse.Deploy)], refused);
 
         var ofTheAlarms = Requests("src/Quorum.Infra/userdata/report.sh", RequestedBySlot());
-        var ofTheManual = Requests("docs/access.md", RequestedByCurl());
+        var ofTheManual = Requests("docs/guides/access.md", RequestedByCurl());
         string[] usual = ["GET /billing-1", "GET /billing-1/_mapping", "GET /_cat/aliases", "GET /_cluster/stats", "GET /_nodes/stats"];
         await node.RequireAllowedAsync(metrics, ofTheAlarms);
         await node.RequireAllowedAsync(smoke, [.. ofTheManual, .. usual, "GET /_nodes/hot_threads?interval=10ms"]);
