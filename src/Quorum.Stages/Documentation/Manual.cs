@@ -26,25 +26,26 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         ["class-b-failure"] = "failed-upgrade",
         ["mutation"] = "testing",
         ["mutation-results"] = "testing",
+        ["rehearsal-checks"] = "rehearsal",
+        ["reshaping-checks"] = "rehearsal",
         ["rights"] = "permissions",
         ["roll-comparison"] = "benchmarks",
         ["speed"] = "benchmarks",
         ["what-ends"] = "expiry",
     };
 
-    /// <summary>Pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>
-    private static readonly string[] OwnPages =
-    [
-        "architecture", "real-node-results", "rehearsal", "rehearsal-checks", "testing",
-        "reshaping-checks", "roll-comparison",
-    ];
+    /// <summary>Holds the pages about developing Quorum itself. A team can open them by name, but they are not listed.</summary>
+    private const string OwnFolder = "contributing";
+
+    /// <summary>The folders, in the order in which they are listed.</summary>
+    private static readonly string[] Sections = ["getting-started", "tasks", "guides", "runbooks", "reference", OwnFolder];
 
     public IReadOnlyList<ManualPage> Pages { get; } = [.. pages.OrderBy(page => page.Name, StringComparer.Ordinal)];
 
     /// <summary>True in a team's repository, which has Quorum's NuGet packages but not its source.</summary>
     internal bool IsForTeam { get; init; }
 
-    internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || !OwnPages.Contains(page.Name));
+    internal IEnumerable<ManualPage> Listed => Pages.Where(page => !IsForTeam || SectionOf(page) != OwnFolder);
 
     /// <summary>
     /// Reads the pages that are embedded in the package. In Quorum's own repository they are read from disk, so that edits show without
@@ -82,6 +83,9 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
         return new ManualPage(name, reader.ReadToEnd());
     }
 
+    /// <summary>Returns the page's folder. The few pages outside the folders are listed among the guides.</summary>
+    private static string SectionOf(ManualPage page) => page.File.Split('/') is [_, var folder, _] ? folder : "guides";
+
     private string TextOf(ManualPage page)
     {
         if (!IsForTeam) return page.Text;
@@ -116,9 +120,9 @@ public sealed class Manual(IEnumerable<ManualPage> pages)
     {
         var column = Listed.Max(page => page.Name.Length);
         var folders = Listed
-            .GroupBy(page => Path.GetDirectoryName(page.File))
-            .OrderBy(folder => folder.Key, StringComparer.Ordinal)
-            .Select(folder => string.Concat(folder.Select(Line)));
+            .GroupBy(SectionOf)
+            .OrderBy(folder => Array.IndexOf(Sections, folder.Key))
+            .Select(folder => $"{folder.Key}:\n{string.Concat(folder.Select(Line))}");
 
         return $"Read a page with: {CommandFor("NAME")}\n"
             + $"New here? Start with: {CommandFor(FirstPage)}\n\n"

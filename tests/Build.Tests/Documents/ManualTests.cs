@@ -100,10 +100,18 @@ public sealed class ManualTests
     [InlineData("rights", "IAM permissions of each role")]
     [InlineData("first-year", "Add capacity")]
     [InlineData("mutation-results", "planted bugs")]
+    [InlineData("rehearsal-checks", "shard-lost")]
+    [InlineData("reshaping-checks", "emptied-first")]
+    [InlineData("roll-comparison", "Plain ECS")]
     [InlineData("speed", "Benchmarks")]
     [InlineData("upgrading", "./build.sh Docs from-a-fork")]
     public void Page_MergedOrRenamed_LeadsToItsText(string name, string text) =>
         Assert.Contains(text, OfATeam.Show(name, Width).Replace('\n', ' '));
+
+    [Fact]
+    public void List_OfATeam_HasItsSectionsInReadingOrder() => Assert.Equal(
+        ["getting-started:", "tasks:", "guides:", "runbooks:", "reference:"],
+        OfATeam.Show(null, Width).Split('\n').Where(line => line.EndsWith(':')));
 
     [Fact]
     public void Pages_OfATeam_NameNoTargetOrParameterThatItLacks()

@@ -30,7 +30,13 @@ public sealed class ReadmeTests
         static string Row(InfraConfigKey key)
         {
             var value = key.Get(InfraConfig.Defaults);
-            var usual = value == "" ? "empty" : $"`{value}`";
+            var usual = key.Name switch
+            {
+                // InfraOptions.Apply derives these two defaults from the profile.
+                "masterInstanceType" => "`SlotInstanceType`",
+                "loadBalancer" => "`true` on AWS, `false` locally",
+                _ => value == "" ? "empty" : $"`{value}`",
+            };
             return $"| `{key.Name}` | {(key.Required ? "required" : usual)} | {key.Option.Meaning} |\n";
         }
     }

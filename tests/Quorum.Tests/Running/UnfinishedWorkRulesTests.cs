@@ -26,7 +26,8 @@ public sealed class UnfinishedWorkRulesTests
     public void Manual_OnUnfinishedCommands_HasTheTable()
     {
         var file = Path.Combine(Repository.Root, "docs", "guides", "when-a-run-fails.md");
-        var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(UnfinishedWorkRules.Table.Select(Row))}";
+        var rows = UnfinishedWorkRules.Table.GroupBy(kind => Cells(kind, isShared: true)).Select(kinds => Row([.. kinds]));
+        var table = $"{Head}| --- | --- | --- | --- | --- |\n{string.Concat(rows)}";
         var place = new Regex(@"(?m)^\| unfinished .*\n(\|.*\n)+");
         if (Environment.GetEnvironmentVariable("QUORUM_ACCEPT") == "1") File.WriteAllText(file, place.Replace(Page(), table));
 
@@ -39,12 +40,17 @@ public sealed class UnfinishedWorkRulesTests
     private static WorkHandling Meet(string arriving, string earlier) =>
         UnfinishedWorkRules.HandlingOf(Advice.To(arriving).With("--other"), new(earlier, "ann", DateTimeOffset.UnixEpoch));
 
-    private static string Row(WorkKind kind)
+    /// <summary>Commands that have the same rules share a row.</summary>
+    private static string Row(WorkKind[] kinds) =>
+        $"| {Code([.. kinds.SelectMany(kind => kind.Commands)])} {Cells(kinds[0], isShared: kinds.Length > 1)}";
+
+    private static string Cells(WorkKind kind, bool isShared)
     {
         var refused = Commands.Where(arriving => Meet(arriving, kind.Commands[0]) == WorkHandling.Waits);
         WorkHandlingRule[] rules = [new(WorkHandling.Waits, [.. refused]), .. kind.Rules];
-        return $"| {Code(kind.Commands)} | {kind.Again} | "
+        var cells = $"| {kind.Again} | "
             + $"{Cell(WorkHandling.Resumes)} | {Cell(WorkHandling.Drops)} | {Cell(WorkHandling.Waits)} |\n";
+        return isShared ? cells.Replace(Code(kind.Commands), "the same command", StringComparison.Ordinal) : cells;
 
         string Cell(WorkHandling how) =>
             string.Join("; ", rules.Where(rule => rule.Handling == how && rule.Commands is not []).Select(Describe));
