@@ -18,7 +18,7 @@ internal static class DotNet
     public static async Task RequireAsync(string folder, params string[] arguments)
     {
         if (await RunAsync(folder, arguments) is (not 0, var output))
-            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {StageException.SameCommand}");
+            throw new StageException($"dotnet {arguments[0]} failed: {output.Trim()}", $"fix the error, then {Advice.Again}");
     }
 
     public static Task<(int Exit, string Output)> RunAsync(string folder, params IEnumerable<string> arguments) =>

@@ -32,7 +32,7 @@ internal static class FormatCheck
         }
 
         if (found.Count > 0)
-            throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", "./build.sh TestFormat --fix");
+            throw new StageException($"dotnet format found:\n{string.Join('\n', found)}", Advice.To("TestFormat").With("--fix"));
     }
 
     /// <summary>
@@ -61,7 +61,7 @@ internal static class FormatCheck
         }
         catch (Win32Exception error)
         {
-            throw new StageException("git could not be started.", $"install git, then {StageException.SameCommand}", error);
+            throw new StageException("git could not be started.", $"install git, then {Advice.Again}", error);
         }
     }
 }

@@ -56,7 +56,7 @@ internal static partial class InfraConfigValidator
             Is(config.GitHubRepository, @"^[A-Za-z0-9-]+@[0-9]+/[A-Za-z0-9._-]+@[0-9]+\z"),
             "gitHubRepository", config.GitHubRepository,
             "owner@owner-id/repository@repository-id, e.g. octo-org@1234/octo-repo@5678; "
-                + "to find the two IDs, run gh api repos/OWNER/NAME --jq '[.owner.id,.id]'");
+                + "to find the two IDs, run `gh api repos/OWNER/NAME --jq \"[.owner.id,.id]\"`");
         yield return new(
             Is(config.GitHubEnvironment, GitHubName),
             "gitHubEnvironment", config.GitHubEnvironment,

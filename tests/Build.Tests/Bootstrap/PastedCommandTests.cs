@@ -21,7 +21,7 @@ public sealed class PastedCommandTests
     public static TheoryDataRow<string>[] Shells =>
     [
         new(Bash),
-        new TheoryDataRow<string>(WindowsPowerShell).WithTrait(Tier.Name, Tier.Ci),
+        new TheoryDataRow<string>(WindowsPowerShell).WithTrait(Tier.Name, Tier.EveryCommit),
         new TheoryDataRow<string>(PowerShell).WithTrait(Tier.Name, Tier.Scheduled),
     ];
 

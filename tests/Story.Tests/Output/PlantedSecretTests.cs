@@ -14,7 +14,7 @@ public sealed class PlantedSecretTests : LabScenario
     private const string Summary = ".nuke/temp/summary.md", Since = $"Plan --since {Earlier}";
 
     [Fact]
-    [Trait(Tier.Name, Tier.Ci)]
+    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Secret_InEachKindOfInput_IsDeployedButNeverShown()
     {
         Declare(Secret);

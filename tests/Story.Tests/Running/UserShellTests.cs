@@ -3,6 +3,7 @@ using Quorum.Foundation;
 namespace Quorum.Stories.Running;
 
 /// <summary>The advice that a user of each shell gets in a narrow terminal.</summary>
+[Trait(Tier.Name, Tier.EveryCommit)]
 public sealed class UserShellTests : LabScenario
 {
     [Theory]

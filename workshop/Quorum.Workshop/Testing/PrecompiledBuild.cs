@@ -90,7 +90,7 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
         string[] references = ["-r", Path.Combine(folder, "*.dll"), "-r", runtime, "-r", webRuntime];
         string[] arguments = [assembly, "-O", "-o", $"{assembly}.native", .. references];
         if (await DotNet.RunToolAsync(compiler, folder, arguments) is (not 0, var output))
-            throw new StageException($"{assembly}: {output.Trim()}", StageException.SameCommand);
+            throw new StageException($"{assembly}: {output.Trim()}", Advice.Again);
     }
 
     private async Task<string> FetchCompilerAsync()
@@ -104,6 +104,6 @@ internal sealed class PrecompiledBuild(string root) : IDisposable
                        let name = $"{package["name"]}".ToLowerInvariant()
                        select Path.Combine(cache.Key, name, $"{Environment.Version}", "tools", "crossgen2");
         return programs.FirstOrDefault(File.Exists)
-            ?? throw new StageException("the Crossgen2 package has no compiler for this platform", StageException.SameCommand);
+            ?? throw new StageException("the Crossgen2 package has no compiler for this platform", Advice.Again);
     }
 }

@@ -18,7 +18,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
     {
         if (Count(TestEnd.Failed) is > 0 and var failed)
             throw new StageException($"{Durations.Count(failed, "test")} failed.", "their output is in artifacts/tests");
-        if (Count(TestEnd.Passed) == 0) throw new StageException("No test ran.", "./build.sh Test runs the quick tests");
+        if (Count(TestEnd.Passed) == 0) throw new StageException("No test ran.", $"{Advice.To("Test")} runs the quick tests");
     }
 
     /// <exception cref="StageException">A test was skipped.</exception>

@@ -57,7 +57,8 @@ internal sealed class TestRun(string root, string label, Action<string> say)
 
         var problems = lists.SelectMany(list => list).Where(test => test.TierProblem is not null)
             .Select(test => $"{test.DisplayName}: {test.TierProblem}").ToList();
-        if (problems.Count > 0) throw new StageException(string.Join('\n', problems), "put each test in one tier: ./build.sh Docs testing");
+        if (problems.Count > 0)
+            throw new StageException(string.Join('\n', problems), $"put each test in one tier: {Advice.Docs("testing")}");
 
         return [.. programs.Zip(lists).SelectMany(each => each.Second.Select(test => (each.First, test)))];
     }
