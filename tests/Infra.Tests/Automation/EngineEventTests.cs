@@ -14,14 +14,12 @@ public sealed class EngineEventTests : PulumiTest
     [InlineData("""{"resOpFailedEvent":{"metadata":{"new":{"inputs":null,"outputs":{}}}}}""")]
     [InlineData("""{"resourcePreEvent":{"metadata":{"old":{"Inputs":{},"Outputs":{}}}}}""")]
     [InlineData("""{"preludeEvent":{}}""")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Event_WithoutARequiredMap_IsRefused(string line) => Assert.ThrowsAsync<ArgumentNullException>(() => ReadAsync(line));
 
     [Theory]
     [InlineData("""{"resourcePreEvent":{}}""")]
     [InlineData("""{"resOutputsEvent":{}}""")]
     [InlineData("""{"resOpFailedEvent":{}}""")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Step_WithoutMetadata_IsRefused(string line) => Assert.ThrowsAsync<NullReferenceException>(() => ReadAsync(line));
 
     [Theory]
@@ -29,7 +27,6 @@ public sealed class EngineEventTests : PulumiTest
     [InlineData("discard", OperationType.ReadDiscard)]
     [InlineData("createreplacement", OperationType.Unknown)]
     [InlineData("Create", OperationType.Unknown)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Operation_OfAStep_IsKnownOnlyInTheEnginesSpelling(string word, OperationType expected)
     {
         var read = await ReadAsync($$"""{"resourcePreEvent":{"metadata":{"op":"{{word}}"} } }""");

@@ -69,7 +69,6 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Theory]
     [InlineData("config: {}\n")]
     [InlineData(null)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task PreviewAsync_Stack_LeavesItsFileAsItWas(string? before)
     {
         var file = Path.Combine(pulumi.Root, "infra", "Pulumi.prod.yaml");
@@ -140,7 +139,6 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [InlineData("provision", true)]
     [InlineData("destroy", true)]
     [InlineData("provision", false)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Command_LockedByADeadRunOfOurOwn_BreaksTheLockAndGoesOn(string command, bool holdsClusterLock)
     {
         foreach (var locking in (string[])["refresh", "up", "state", "destroy"])
@@ -203,7 +201,6 @@ public sealed class PulumiProvisionerTests : PulumiTest
     [Theory]
     [InlineData("refresh")]
     [InlineData("up")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RunAsync_CancelledWhileUpdating_InterruptsTheEngineAndRemovesNoLock(string command)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no signal that interrupts a single process.");
@@ -231,7 +228,6 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DestroyAsync_CliWithoutExclude_IsRefusedBeforeAnyChangeWhileProvisioningWorks()
     {
         pulumi.Answer("version", call => call.Print("v3.157.0"));
@@ -243,7 +239,6 @@ public sealed class PulumiProvisionerTests : PulumiTest
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task DestroyAsync_InAFreshClone_ConfiguresTheStackFirst()
     {
         pulumi.Answer("destroy", pulumi.Until("config", FakePulumi.Fail(255, "error: missing configuration values")));

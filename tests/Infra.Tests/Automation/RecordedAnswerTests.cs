@@ -32,7 +32,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Theory]
     [InlineData("es-a1-data")]
     [InlineData("pulumi:pulumi:Stack")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Run_OnlyAnOutputOrOnlyAProtectionDiffers_SavesIt(string without)
     {
         pulumi.Answer("preview", FakePulumi.Replay(20, without: $"\"urn\":\"[^\"]*{without}"));
@@ -44,7 +43,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [InlineData("up", 8, "update the stack prod: es-b1-group: creating .* LimitExceeded: The account has reached its number of groups")]
     [InlineData("destroy", 15, "destroy the stack prod: vpc: deleting .* UnauthorizedOperation: not allowed")]
     [InlineData("destroy", 19, "destroy the stack prod: snapshot-bucket: deleting .* is not empty")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Command_RefusedByAws_FailsWithTheResourceAndTheReason(string command, int answer, string said)
     {
         pulumi.Plan("{}", "create aws:ec2/vpc:Vpc vpc");
@@ -112,7 +110,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Theory]
     [InlineData(Recorded.Cluster)]
     [InlineData("another")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Create_OfWhatExists_IsAdoptedIfTheRefreshFindsOurTag(string owner)
     {
         var export = JsonNode.Parse(pulumi.State)!;
@@ -148,7 +145,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [InlineData("null", "[]", "would update")]
     [InlineData("""[{"a":1}]""", """[{"a":1,"b":{}}]""", "would update")]
     [InlineData("""["topic"]""", "[]", "would repair")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_AfterARefresh_IsARepairOnlyIfAValueDiffers(string before, string after, string said)
     {
         const string type = "aws:cloudwatch/metricAlarm:MetricAlarm";
@@ -170,7 +166,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Theory]
     [InlineData("theirs", "would update")]
     [InlineData("ours", "would repair")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_OfAGroupThatOthersChanged_IsNoRepairIfItKeepsTheChange(string wanted, string said)
     {
         var refresh = new { resOutputsEvent = Step("refresh", "ours", "theirs") };
@@ -196,7 +191,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Update_OfTheProvidersSettings_IsAppliedButNotCounted()
     {
         const string provider = "update pulumi:providers:aws default";
@@ -223,7 +217,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [Theory]
     [InlineData(null)]
     [InlineData("""{"tags":{"team":"films"}}""")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Role_ThatAReleaseImportedWithoutProof_LeavesTheStateBeforeThePreview(string? outputs)
     {
         var export = JsonNode.Parse(pulumi.State)!;
@@ -311,7 +304,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     [InlineData(15, 0, 9)]
     [InlineData(17, 0, 9)]
     [InlineData(20, 2, 14)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_FromAnyRecordedState_NamesOnlyWhatTheStackHas(int answer, int unprotected, int kept)
     {
         var export = JsonNode.Parse(Recorded.Text(answer, "state"))!;
@@ -329,7 +321,6 @@ public sealed class RecordedAnswerTests : PulumiTest
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Destroy_AfterAReleaseLeftTheBucketOpen_ClosesItOrEmptiesIt()
     {
         pulumi.State = Recorded.Text(19, "state");

@@ -13,7 +13,6 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("search", Account, Region)]
     [InlineData(Cluster, "210987654321", Region)]
     [InlineData(Cluster, Account, "us-east-1")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Open_StackOfAnotherCluster_IsRefusedWithBothNames(string cluster, string account, string region)
     {
         var other = Settings with { ClusterName = cluster, AccountId = account, Region = region };
@@ -33,7 +32,6 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("kept volumes", "services")]
     [InlineData("missing", "volumes")]
     [InlineData("second", "services")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Open_ClusterExistsWithoutTheStack_AdvisesCorrectingTheBackend(string stack, string inEcs)
     {
         Answer(stack);
@@ -47,7 +45,6 @@ public sealed class StackGuardTests : PulumiTest
     [InlineData("whole", "services")]
     [InlineData("killed", "instances")]
     [InlineData("kept volumes", "nothing")]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task RunAsync_OwnStackOrNewCluster_ReachesTheEngine(string stack, string inEcs)
     {
         Answer(stack);

@@ -28,7 +28,6 @@ public sealed class TeardownTests : PulumiTest
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Bucket_LeftOpen_IsMadePrivateAndReservesTheClusterNameUntilDeleted()
     {
         pulumi.State = Recorded.Text(19, "state");
