@@ -65,7 +65,6 @@ public sealed class CompatibilityTests : LabScenario
 
     [Fact]
     [FromNothing]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task ReleasedClasses_FromTheFirstDeploymentToDestroy_DoTheirCommandsWork()
     {
         var settings = await DeployAsync(Lab);

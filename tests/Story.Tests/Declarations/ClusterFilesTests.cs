@@ -92,7 +92,7 @@ public sealed class ClusterFilesTests : LabScenario
 
     public static IEnumerable<TheoryDataRow<string>> Names => Cases.Select(each => each.Value.Options.Contains("ssm")
         ? new TheoryDataRow<string>(each.Key).WithTrait(NeedsProcessAttribute.Trait, "the bastion's shell").WithTrait(Tier.Name, Tier.Ci)
-        : new(each.Key));
+        : new TheoryDataRow<string>(each.Key).WithTrait(Tier.Name, Tier.EveryCommit));
 
     [Theory]
     [MemberData(nameof(Names))]

@@ -165,7 +165,6 @@ public sealed class FirstMonthTests : LabScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Kibana_WithMoreMemory_GetsATaskThatFargateTakes()
     {
         Lab.Set("Kibana", "true");

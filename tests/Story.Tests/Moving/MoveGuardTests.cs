@@ -89,7 +89,6 @@ public sealed class MoveGuardTests : LabScenario
     [Theory]
     [InlineData(0)]
     [InlineData(2)]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task LastRound_WhileTheOldClusterContinues_FinishesTheMoveOnlyWhenNothingChosenDiffers(int blankListings)
     {
         await using var old = await OldLab.BesideAsync(Lab);

@@ -205,7 +205,6 @@ public sealed class OutageRecoveryTests : LabScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Deploy_HeldUpByASlot_AppliesWhatTheNodesTakeAndReportsWhatWaits()
     {
         new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);

@@ -30,7 +30,6 @@ public sealed class LongMoveTests : LabScenario
     private (int Documents, string Rate) Load => Lab.IsReal ? (240, "128kb") : (20, "4kb");
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Restart_WhoseReplicasQueueBehindLongMoves_CancelsTheMoves() => RestartAsync(Moves[..1], "--write-proof false");
 
     [Fact]

@@ -22,7 +22,6 @@ public sealed class LostRegionTests : LabScenario
     internal override Shape Shape => BackedUp.Shape;
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Cluster_WhoseRegionIsLost_IsRebuiltAndNeitherTouchesTheOthersBackups()
     {
         await RebuildAsync(Lab);

@@ -37,7 +37,6 @@ public sealed class RestoredLogsTests : LabScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task WriteIndex_RepairedFromBeforeItsRollover_AgesFromThatRollover()
     {
         var logs = new LogSeries(Lab, "aging");

@@ -121,7 +121,6 @@ public sealed class SavedPhaseTests : LifecycleScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task MissingPolicy_ThatWouldDeleteARestoredIndex_IsWarnedOfBeforeItIsDeployed()
     {
         await Ilm.ExpireAsync("lost", "orders");

@@ -85,7 +85,6 @@ public sealed class ObedienceTests : CompanyScenario
     }
 
     [Fact]
-    [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Tags_AddedToARunningCluster_ReachWhatIsOutsideTheStackAndRestartNothing()
     {
         var tasks = await Lab.TasksAsync();
