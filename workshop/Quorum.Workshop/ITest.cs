@@ -22,7 +22,7 @@ public interface ITest : IStage
     bool Fix => TryGetValue<bool?>(() => Fix) ?? false;
 
     Target Test => _ => _
-        .Description("Compiles everything, and runs the unit tests, the in-memory scenarios and a sample of each property test")
+        .Description("Compiles everything, and runs the quick unit tests, scenarios and property tests")
         .Executes(() => RunTestsAsync(nameof(Test), "", TestProject is null ? [Tier.Test] : TestCase.AllTiers));
 
     Target TestScenarios => _ => _
