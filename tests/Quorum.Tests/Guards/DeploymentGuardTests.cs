@@ -1,0 +1,156 @@
+using Quorum.Deploy.Guards;
+using Quorum.Foundation;
+using Quorum.History;
+using Quorum.Images.Config;
+using Quorum.Pipeline;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Settings;
+using Quorum.Verification;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class DeploymentGuardTests
+{
+    private static readonly QuorumSettings Settings = new()
+    {
+        Root = "unused",
+        Profile = "local",
+        Cloud = CloudKind.Local,
+        ClusterName = "quorum-local",
+        Region = "us-east-1",
+        AccountId = "000000000000",
+        LocalPort = 4599,
+        LocalRuntime = "auto",
+        ZoneCount = 3,
+        SlotsPerZone = 2,
+        InstanceType = "m6i.large",
+        VolumeSizeGiB = 100,
+        VpcCidr = "10.42.0.0/16",
+        RepositoryName = "quorum/elasticsearch",
+        ElasticsearchVersion = "8.17.2",
+        BaseImage = "docker.elastic.co/elasticsearch/elasticsearch:8.17.2",
+        Platform = "linux/amd64",
+        Access = "direct",
+        WriteProbe = true,
+    };
+
+    private static readonly ForeignChanges Nothing = new(new("it is behind", "pull"), []);
+    private static readonly ForeignChanges TwoUsers = Nothing with { Removals = [new("disable", "ada"), new("disable", "bob")] };
+
+    [Theory]
+    [InlineData(null, null, true, true)]
+    [InlineData("quorum-local", null, false, false)]
+    [InlineData(null, "allow=stack-removals", true, false)]
+    [InlineData(null, "allow=stack-removals", false, true)]
+    public void Removal_NeedsConsentForItsOwnPart(string? confirm, string? options, bool isOfStack, bool isRefused)
+    {
+        var judge = new RemovalJudge(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
+
+        Assert.Equal(isRefused, judge.Refusal([Nothing, TwoUsers with { IsOfStack = isOfStack }]) is not null);
+    }
+
+    [Fact]
+    public void Removal_AfterTheRoll_MustHaveBeenListedBefore()
+    {
+        var judge = new RemovalJudge(Settings, Settings.ClusterName, Advice.Deploy);
+        HashSet<string> first = ["disable ada"];
+        HashSet<string> both = ["disable ada", "disable bob"];
+
+        Assert.Null(judge.LateRefusal([TwoUsers], both));
+        Assert.NotNull(judge.LateRefusal([TwoUsers], first));
+        Assert.NotNull(judge.LateRefusal([TwoUsers, Nothing with { IsUnread = true }], both));
+    }
+
+    [Theory]
+    [InlineData("other-cluster", true, false)]
+    [InlineData("earlier-cluster", true, false)]
+    [InlineData("quorum-lost", true, false)]
+    [InlineData("security-lost", false, true)]
+    [InlineData("stopped", false, false)]
+    public void Roll_IsRefusedOnlyForAProblemThatNoRestartRepairs(string name, bool isOfData, bool isOfSecurity)
+    {
+        var problem = new DiagnosedProblem(name, "what", "why", "next", "red");
+
+        Assert.Equal(isOfData, NodeGuards.OwnData(problem) is not null);
+        Assert.Equal(isOfSecurity, NodeGuards.SecurityIndex(problem) is not null);
+    }
+
+    [Theory]
+    [InlineData("Destroy", Overlaps.DeletingTheData, true)]
+    [InlineData("Destroy", null, false)]
+    [InlineData("Restart", null, false)]
+    public void UnfinishedCommand_BlocksADeploymentOnlyIfItWasDeletingTheData(string command, string? goal, bool blocks)
+    {
+        var work = new HistoryGuards.OtherWork(Holder: null, [new(command, "ada", default) { Goal = goal }]);
+
+        Assert.Equal(blocks, HistoryGuards.Judge(work) is not null);
+    }
+
+    [Theory]
+    [InlineData("old", "books", true)]
+    [InlineData("old", "", false)]
+    [InlineData("old-2", "books", false)]
+    public void Move_ThatHasBegunToAllowWrites_BlocksOnlyItself(string source, string goal, bool blocks)
+    {
+        var earlier = new WorkRecord("MoveIn", "ada", default) { Options = [new("--move-from", "old")], Goal = goal };
+
+        Assert.Equal(blocks, Overlaps.HasBegunToAllowWrites(Advice.To("MoveIn").With("--move-from", source), earlier));
+    }
+
+    [Fact]
+    public void FullRestore_ReplacesOnlyAnUnfinishedFullRestore()
+    {
+        var full = new WorkRecord("RestoreData", "ada", default);
+
+        Assert.True(Overlaps.CoversTheRestore(Advice.To("RestoreData"), full));
+        Assert.False(Overlaps.CoversTheRestore(Advice.To("RestoreData"), full with { Options = [new("--restore-indices", "books")] }));
+    }
+
+    [Theory]
+    [InlineData("8.17.3", "green", true)]
+    [InlineData("8.17.3", SkippableRules.SnapshotBeforeUpgrade, false)]
+    [InlineData("8.17.2", "green", false)]
+    public void KeptVolumes_AreUpgradedWithoutASnapshotOnlyOnRequest(string wanted, string skipped, bool isRefused)
+    {
+        var settings = Settings with { ElasticsearchVersion = wanted, SkipRules = [skipped] };
+
+        Assert.Equal(isRefused, VersionGuards.Judge(new VersionStep(settings, ["8.17.2"], AreOfKeptVolumes: true)) is not null);
+    }
+
+    [Fact]
+    public void UpgradeAssistant_CanBeSkipped_ButAnOldIndexCannot()
+    {
+        var critical = new UpgradeData(Settings, 9, new([], [new("a setting is removed", "unset it")], Unread: null));
+        var skipped = critical with { Settings = Settings with { SkipRules = [SkippableRules.UpgradeAssistant] } };
+
+        Assert.NotNull(VersionGuards.Judge(critical));
+        Assert.Equal("every index is compatible with 9.x", skipped.Require());
+        Assert.NotNull(VersionGuards.Judge(skipped with { Found = new([new("an index is old", "reindex")], [], Unread: null) }));
+    }
+
+    [Theory]
+    [InlineData("cluster.name", true)]
+    [InlineData("s3.client.default.anything", true)]
+    [InlineData("s3.client.default.secret_key", false)]
+    [InlineData("plugin.of.the.team", false)]
+    public void Keystore_RefusesASettingThatIsKnownNotToBeSecure(string setting, bool isRefused) =>
+        Assert.Equal(isRefused, SecretSettings.WhyNotForTheKeystore(setting) is not null);
+
+    [Theory]
+    [InlineData("ada", "abc", "false", true)]
+    [InlineData("ada", "", "true", false)]
+    [InlineData("actions[bot]", "abc", "false", false)]
+    [InlineData("actions[bot]", "abc", "true", true)]
+    public void Job_MayRevertOnlyToACommitThatAPersonChose(string actor, string commit, string byPerson, bool mayRevert)
+    {
+        var file = Path.GetTempFileName();
+        File.WriteAllText(file, $$$"""{"inputs":{"commit":"{{{commit}}}","chosen-by-person":"{{{byPerson}}}"}}""");
+        var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_EVENT_PATH"] = file, ["GITHUB_ACTOR"] = actor };
+
+        var isChoice = RunStarter.IsAPersonsChoice(job.GetValueOrDefault);
+        File.Delete(file);
+
+        Assert.Equal(mayRevert, isChoice);
+    }
+}

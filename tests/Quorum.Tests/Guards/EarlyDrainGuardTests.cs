@@ -1,0 +1,55 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Cases;
+using Quorum.Tests.Rollout;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class EarlyDrainGuardTests
+{
+    private static readonly Goal Goal = Make.Goal(3, 1);
+    private static readonly SlotSet B1 = SlotSet.Of(1);
+    private static readonly Policy Balanced = Policy.Default with { BalancerDrain = TimeSpan.FromSeconds(20) };
+    private static readonly Observation Calm = Make.Calm(Goal);
+    private static readonly Observation Drained = Calm with { Memory = Calm.Memory with { DrainedEarly = B1, PreparedAt = Make.Now } };
+
+    [Theory]
+    [InlineData(30, false, 0, true)]
+    [InlineData(29, false, 0, false)]
+    [InlineData(30, true, 0, false)]
+    [InlineData(30, false, 100, false)]
+    public void Drain_BeginsOnceAfterThirtySeconds_UnlessARuleObjects(int seconds, bool hasDrained, int pendingTasks, bool begins)
+    {
+        var seen = Calm with
+        {
+            Cluster = Calm.Cluster with { PendingTasks = pendingTasks },
+            Memory = Calm.Memory with { LastActionAt = Make.Now.AddSeconds(-seconds), HasDrainedEarly = hasDrained },
+        };
+
+        Assert.Equal(begins, EarlyDrain.Begins(new(seen, Goal, Balanced)) is not null);
+        Assert.Null(EarlyDrain.Begins(new(seen, Goal, Balanced with { TakesBack = true })));
+    }
+
+    [Theory]
+    [InlineData(180, false)]
+    [InlineData(181, true)]
+    public void Drain_AfterThreeMinutes_IsAbandoned(int seconds, bool isAbandoned)
+    {
+        var memory = Drained.Memory with { PreparedAt = Make.Now.AddSeconds(-seconds) };
+
+        Assert.Equal(isAbandoned, IsAbandoned(Drained with { Memory = memory }));
+    }
+
+    [Fact]
+    public void Drain_WhenAnythingElseHappens_IsAbandoned()
+    {
+        var ofAnotherSlot = new ShutdownRecord("n0", 0, "restart", RollRecord.ReasonPrefix + Calm.Record.RollId);
+
+        Assert.True(IsAbandoned(Drained with { Cluster = Calm.Cluster with { Joined = SlotSet.Of(0, 1) } }));
+        Assert.True(IsAbandoned(Drained with { Cluster = Calm.Cluster with { ShutdownRecords = [ofAnotherSlot] } }));
+        Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { Direction = RollDirection.Back } }));
+        Assert.True(IsAbandoned(Drained with { Record = Calm.Record with { ChangesRoles = true } }));
+        Assert.Equal(DecisionKind.PutBack, EarlyDrain.Delays(new(Drained, Goal, Balanced), SlotSet.Of(2))?.Kind);
+    }
+
+    private static bool IsAbandoned(Observation seen) => EarlyDrain.IsAbandoned(new(seen, Goal, Balanced)) is not null;
+}

@@ -1,0 +1,59 @@
+using Quorum.Rollout;
+using Quorum.Rollout.Cases;
+using Quorum.Tests.Rollout;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class LastCopyGuardTests
+{
+    private const int Stopping = 0, AlsoStopping = 1, Staying = 2, AlsoStaying = 4;
+
+    private static readonly Goal Goal = Make.Goal(3, 2);
+    private static readonly Observation Seen = Make.Calm(Goal, ecs: ecs => ecs.With(Stopping, Stop).With(AlsoStopping, Stop));
+
+    [Theory]
+    [InlineData(Staying, Stopping, true, true)]
+    [InlineData(Staying, Stopping, false, false)]
+    [InlineData(Staying, null, true, false)]
+    [InlineData(AlsoStopping, Stopping, true, false)]
+    public void Move_IsCancelledOnlyIfItTakesAPrimaryIntoTheStop(int source, int? target, bool isPrimary, bool isCancelled) =>
+        Assert.Equal(isCancelled, IsCancelled(Seen, Moving(source, target) with { Primary = isPrimary }));
+
+    [Fact]
+    public void Move_ThatLeavesACopyOutsideTheStop_Continues()
+    {
+        Assert.False(IsCancelled(Seen, Moving(Staying, Stopping), new(AlsoStaying, false, CopyState.Started, true)));
+        Assert.False(IsCancelled(Seen, Moving(Staying, AlsoStaying) with { InSync = false }));
+    }
+
+    [Theory]
+    [InlineData(999, false)]
+    [InlineData(1000, true)]
+    public void Move_IsCancelledAgainAfterASecond(int milliseconds, bool isCancelled)
+    {
+        var memory = Seen.Memory with { HasCancelled = true, LastActionAt = Make.Now.AddMilliseconds(-milliseconds) };
+
+        Assert.Equal(isCancelled, IsCancelled(Seen with { Memory = memory }, Moving(Staying, Stopping)));
+    }
+
+    [Fact]
+    public void Moves_AreWatchedUntilTheNodesAreKnownToHaveLeft()
+    {
+        Assert.True(AreWatched(Seen.Cluster));
+        Assert.True(AreWatched(ClusterSnapshot.Unreachable(Make.Now, "no response", 6)));
+        Assert.False(AreWatched(Seen.Cluster with { Joined = Goal.All - SlotSet.Of(Stopping, AlsoStopping) }));
+
+        static bool AreWatched(ClusterSnapshot cluster) =>
+            MovesDuringAStop.AreWatched(new(Seen with { Cluster = cluster }, Goal, Policy.Default));
+    }
+
+    private static SlotService Stop(SlotService service) => service with { Desired = 0 };
+
+    private static CopyView Moving(int source, int? target) => new(source, true, CopyState.Relocating, true) { Target = target };
+
+    private static bool IsCancelled(Observation seen, params CopyView[] copies)
+    {
+        var cluster = seen.Cluster with { Shards = [new("logs", 0, [.. copies])] };
+        return MovesDuringAStop.OfLastCopies(new(seen with { Cluster = cluster }, Goal, Policy.Default)).Any();
+    }
+}

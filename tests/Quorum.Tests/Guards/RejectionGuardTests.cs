@@ -1,0 +1,100 @@
+using Quorum.Cluster.Deployments;
+using Quorum.Foundation;
+using Quorum.History;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class RejectionGuardTests
+{
+    // A configuration is written with one digit for each setting: "10" has the first setting changed, and the second not.
+    [Theory]
+    [InlineData("00", "11", true)]
+    [InlineData("00", "10", false)]
+    [InlineData("00", "01", false)]
+    [InlineData("00", "12", false)]
+    [InlineData("10", "11", true)]
+    [InlineData("11", "11", false)]
+    [InlineData(null, "11", true)]
+    public void Rollback_HoldsUntilOneRejectedSettingIsCorrected(string? running, string wanted, bool holds) =>
+        Assert.Equal(holds, Holds(running, wanted, new Rejection(Part("11"), Part("00"))));
+
+    [Fact]
+    public void EarlierRollback_HoldsWhenItsChangeReturns()
+    {
+        Rejection[] all = [new(Part("1"), Part("0")), new(Part("2"), Part("0")), new(Part("3"), Part("0"))];
+
+        Assert.True(Holds("0", "2", all));
+        Assert.False(Holds("0", "4", all));
+    }
+
+    [Theory]
+    [InlineData("0", "1", true)]
+    [InlineData("0", "4", false)]
+    [InlineData("1", "1", false)]
+    public void EarlierRollback_WithoutAManifest_HoldsOnlyItsExactContent(string running, string wanted, bool holds) =>
+        Assert.Equal(holds, Holds(running, wanted, new(new("1"), Part("0")), new(Part("3"), Part("0"))));
+
+    [Theory]
+    [InlineData("1", "0", null, false)]
+    [InlineData("1", "older image", "0", false)]
+    [InlineData("1", "2", "2", true)]
+    [InlineData("0", "older image", "0", true)]
+    public void Rollback_WithoutAManifest_EndsOnlyWithACompleteRevert(string bad, string good, string? goodSettings, bool holds) =>
+        Assert.Equal(holds, Holds("0", "0", new Rejection(new(bad), new(good) { Manifest = goodSettings })));
+
+    [Fact]
+    public void Rollback_OfAnImageWithTheSameSettings_HoldsThatImage() =>
+        Assert.True(Holds("0", "0", new Rejection(Part("0"), Part("0") with { Content = "older image" })));
+
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(3, false)]
+    public void Rollback_OfASecret_HoldsUntilItHasANewVersion(long stored, bool holds)
+    {
+        var deployed = new Deployed
+        {
+            Rejections = [new(Part("0"), Part("0"))],
+            RejectedSecrets = new Dictionary<string, long> { ["key"] = 2 },
+        };
+        var facts = FactsOf(deployed, "0") with { StoredSecrets = new Dictionary<string, long> { ["key"] = stored } };
+
+        Assert.Equal(holds, RollbackVerdict.Of(facts).Holds);
+    }
+
+    [Fact]
+    public void Rollback_RefusesOnlyNewChangesWhileItHolds()
+    {
+        var verdict = new RollbackVerdict(Holds: true, ["old"], ["new"]);
+
+        Assert.NotNull(verdict.Refusal(new(), Advice.Deploy));
+        Assert.Null((verdict with { Holds = false }).Refusal(new(), Advice.Deploy));
+        Assert.Null((verdict with { New = [] }).Refusal(new(), Advice.Deploy));
+    }
+
+    [Fact]
+    public void Content_WouldBeRejected_OnlyIfAnUnrecordedRollbackCanUndoIt()
+    {
+        var change = new NodeChange { Attempts = [Part("1")], Revisions = new Dictionary<string, string>() };
+
+        Assert.True(WouldBeRejected("1", new() { LastChange = change }));
+        Assert.False(WouldBeRejected("2", new() { LastChange = change }));
+        Assert.False(WouldBeRejected("1", new() { LastChange = change with { Revisions = null } }));
+        Assert.False(WouldBeRejected("1", new() { LastChange = change, Rejections = [new(Part("1"))] }));
+
+        static bool WouldBeRejected(string content, Deployed deployed) =>
+            new NextDeployment(new(deployed, new()), Wanted: null!, Manifest.Empty, content, Rollback: null).WouldBeRejected;
+    }
+
+    private static DeployedPart Part(string? digits) => new(digits) { Manifest = digits };
+
+    private static Manifest ManifestOf(string digits) =>
+        new(digits.Select((digit, index) => (new Item(ItemKind.NodeSetting, $"setting-{index}"), $"{digit}")));
+
+    private static RollbackFacts FactsOf(Deployed deployed, string wanted) => new(deployed, wanted, ManifestOf(wanted))
+    {
+        ManifestOf = part => part?.Manifest is { } digits ? ManifestOf(digits) : null,
+    };
+
+    private static bool Holds(string? running, string wanted, params Rejection[] rejections) =>
+        RollbackVerdict.Of(FactsOf(new() { Nodes = Part(running), Rejections = rejections }, wanted)).Holds;
+}

@@ -1,0 +1,104 @@
+using System.Text.Json.Nodes;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Choice;
+using Quorum.Snapshots.Lifecycles;
+using Quorum.Snapshots.Repair;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class RestoreGuardTests
+{
+    private const string Deletes = """{"delete":{"min_age":"2h","actions":{"delete":{}}}}""";
+    private const string RollsOver = """{"hot":{"actions":{"rollover":{}}}}""";
+
+    private static readonly LifecycleMark Managed = new() { Policy = "logs" };
+    private static readonly RestoreRequest Request = new(Snapshot: null, ["logs"], [], Prefix: "", From: null);
+
+    [Theory]
+    [InlineData(3599, false)]
+    [InlineData(3600, true)]
+    public void Index_ThatIlmWouldDeleteWithinAnHour_LosesItsPolicy(int seconds, bool loses) =>
+        Assert.Equal(loses, (Held(Managed, Deletes) with { Now = DateTimeOffset.UnixEpoch.AddSeconds(seconds) }).LosesPolicy);
+
+    [Fact]
+    public void Progress_IsResumedOnlyIfItIsUntouchedAndThePolicyStays()
+    {
+        var held = Held(Managed, Deletes);
+
+        Assert.False(held.LosesProgress);
+        Assert.False((held with { Progress = IlmProgress.None }).LosesProgress);
+        Assert.True((held with { Now = held.Now.AddDays(1) }).LosesProgress);
+        Assert.True(Held(Managed with { IsRecorded = true, Date = 0 }, Deletes).LosesProgress);
+        Assert.True(Held(Managed with { Date = 1 }, Deletes).LosesProgress);
+    }
+
+    [Fact]
+    public void Policy_ThatRestarts_KeepsTheDateOfARolloverOnly()
+    {
+        var restarting = Managed with { IsRecorded = true, Date = 0 };
+        var downsampled = Held(restarting, Deletes, "downsample-1h-logs");
+        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Place = SeriesPlace.RolledOver };
+
+        Assert.False(downsampled.LosesPolicy);
+        Assert.Null(downsampled.Release()[IlmSettings.Origin]);
+        Assert.Equal("0", $"{rolledOver.Release()[IlmSettings.Origin]}");
+        Assert.Equal(LifecycleFate.Stalls, Held(restarting, RollsOver).Fate);
+    }
+
+    [Theory]
+    [InlineData("shrink-wrap-films", "index.blocks.write", false)]
+    [InlineData("shrink-wrap-films-1", "index.blocks.write", true)]
+    [InlineData("shrink-wrap-films", "index.lifecycle.name", true)]
+    [InlineData("shrink-wrap-films", "index.resize.source.name", true)]
+    [InlineData("shrink-wrap-films", "index.downsample.status", true)]
+    public void LiveIndex_CountsAsRenamedOnlyWithASignOfIlm(string name, string setting, bool counts) =>
+        Assert.Equal(counts, IndexForms.MayBeOfIlm(new(name, new Dictionary<string, string> { ["index.uuid"] = "1", [setting] = "1" })));
+
+    [Theory]
+    [InlineData("shrink-wrap-films", 2, null)]
+    [InlineData("shrink-wrap-films", 1, "films")]
+    [InlineData("shrink-wrap-films-1", 2, "films-1")]
+    [InlineData("downsample-1h-films", 2, "films")]
+    public void SavedIndex_CountsAsADuplicateOnlyWithASignOfIlm(string name, int shards, string? source) =>
+        Assert.Equal(source, new IndexForms(["films", "films-1", name], index => index == name ? shards : 2).SourceOf(name));
+
+    [Fact]
+    public void Restore_RepairsOnlyNamedIndicesOfItsOwnCluster()
+    {
+        Assert.True(RequestedIndices.MayRepair(Request));
+        Assert.False(RequestedIndices.MayRepair(Request with { Prefix = "copy-" }));
+        Assert.False(RequestedIndices.MayRepair(Request with { Indices = [] }));
+        Assert.False(RequestedIndices.MayRepair(Request with { From = "other" }));
+    }
+
+    [Theory]
+    [InlineData("shrink-ab12-logs", "logs", true)]
+    [InlineData("downsample-1h-logs", "logs", false)]
+    [InlineData("downsample-1h-logs", "downsample-1h-logs", true)]
+    [InlineData("logs", "log*", false)]
+    public void Search_ForASnapshot_EndsOnlyWithAllDocuments(string saved, string requested, bool ends)
+    {
+        var snapshot = new SnapshotContent("team", "SUCCESS", [saved]);
+
+        Assert.Equal(ends, SnapshotChoice.IsSettled([snapshot], [snapshot], Request with { Indices = [requested] }));
+    }
+
+    [Theory]
+    [InlineData("team", "SUCCESS", true)]
+    [InlineData("team", "PARTIAL", false)]
+    [InlineData("quorum-drill-1", "SUCCESS", false)]
+    public void Search_ForAFeature_EndsOnlyWithACompleteAndPermanentSnapshot(string name, string state, bool ends)
+    {
+        var snapshot = new SnapshotContent(name, state, ["logs"]) { FeatureStates = [new("security", [".security-7"])] };
+
+        Assert.Equal(ends, SnapshotChoice.IsSettled([snapshot], [snapshot], Request with { Features = ["security"] }));
+    }
+
+    private static HeldIndex Held(LifecycleMark mark, string phases, string name = "logs")
+    {
+        var settings = new Dictionary<string, string> { [LifecycleMark.Setting] = $"{mark}", ["index.creation_date"] = "0" };
+        return new(new(name, settings), new("warm", "complete", Date: 0), DateTimeOffset.UnixEpoch) { Phases = JsonNode.Parse(phases) };
+    }
+}

@@ -1,0 +1,46 @@
+using Amazon.SimpleSystemsManagement.Model;
+using Quorum.Clients.Aws.Consistency;
+
+namespace Quorum.Tests.Guards;
+
+public sealed class StaleReadGuardTests
+{
+    private static readonly DateTimeOffset Now = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(5, 1, false)]
+    [InlineData(5, 2, true)]
+    [InlineData(4, 0, false)]
+    [InlineData(6, -60, true)]
+    public void OtherValue_AfterAnOverwrite_MustBeNewer(long version, int second, bool isAccepted) =>
+        Assert.Equal(isAccepted, KnownParameter.Nothing.AfterPut(5, "own", Now).Accepts(Found(version, second), true, Now));
+
+    [Theory]
+    [InlineData(5, 0, true, true)]
+    [InlineData(5, -60, true, false)]
+    [InlineData(5, -60, false, true)]
+    [InlineData(4, 0, false, false)]
+    [InlineData(6, 0, true, false)]
+    public void Ciphertext_IsRecognisedByItsVersionAndTime(long version, int second, bool wasReadBefore, bool isAccepted)
+    {
+        var found = Found(version, second);
+        var known = wasReadBefore ? KnownParameter.Nothing.AfterRead(found, Now) : KnownParameter.Nothing;
+
+        Assert.Equal(isAccepted, known.AfterPut(5, "own", Now).Accepts(found, isDecrypted: false, Now));
+    }
+
+    [Fact]
+    public void HigherVersion_AfterACreate_MayBeOfADeletedParameter()
+    {
+        var created = KnownParameter.Nothing.AfterPut(1, "own", Now);
+        var recreated = KnownParameter.Nothing.AfterPut(2, "other", Now).AfterDelete(Now).AfterPut(1, "own", Now);
+
+        Assert.True(created.Accepts(Found(2, 0), true, Now));
+        Assert.False(created.Accepts(Found(2, -60), true, Now));
+        Assert.True(created.AfterRead(Found(1, -60), Now).Accepts(Found(2, -60), true, Now));
+        Assert.False(recreated.Accepts(Found(2, 0), true, Now));
+    }
+
+    private static Parameter Found(long version, int second) =>
+        new() { Version = version, Value = "other", Type = "SecureString", LastModifiedDate = Now.AddSeconds(second).UtcDateTime };
+}
