@@ -6,7 +6,7 @@ namespace Quorum.Stories.BadDays;
 /// Simulates an operator who does not know what went wrong. The operator follows the first line of advice from <c>Status</c> or from a
 /// failed command, and runs <c>Status</c> again after each success until no advice is left.
 /// </summary>
-internal sealed class Follower(Lab lab, BadDay day)
+internal sealed class Follower(Lab lab, FailureScenario day)
 {
     private const string Status = "Status";
 

@@ -14,7 +14,7 @@ internal static partial class RunbookTroubles
     public static IReadOnlyDictionary<string, Func<Lab, Task<bool>>> ByRunbook { get; } =
         new Dictionary<string, Func<Lab, Task<bool>>>
         {
-            ["disk-full"] = ClusterDays.IsReadOnlyAsync,
+            ["disk-full"] = ClusterFailures.IsReadOnlyAsync,
             ["expired-certificate"] = IsRefusedAsExpiredAsync,
             ["failed-upgrade"] = HasFailedOnANewVersionAsync,
             ["lost-state"] = HasDamagedJournalAsync,

@@ -135,7 +135,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
     private Task FollowAsync()
     {
-        var day = new BadDay(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
+        var day = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
         return new Follower(lab, day) { Run = RunAsync }.FollowAsync();
     }
 

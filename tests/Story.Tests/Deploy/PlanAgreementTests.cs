@@ -19,7 +19,7 @@ public sealed class PlanAgreementTests
     private static readonly string[] Sampled = ["quorum-lost", "security-away", "flood-stage"];
 
     public static IEnumerable<TheoryDataRow<string>> Days =>
-        from day in BadDay.All
+        from day in FailureScenario.All
         where day is { NeedsProcess: null, IsLong: false }
         select new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, Sampled.Contains(day.Name) ? Tier.EveryCommit : Tier.Ci);
 
@@ -27,9 +27,9 @@ public sealed class PlanAgreementTests
 
     [Theory]
     [MemberData(nameof(Days))]
-    public async Task Plan_OnABadDay_AgreesWithDeploy(string name)
+    public async Task Plan_InAFailureScenario_AgreesWithDeploy(string name)
     {
-        var day = BadDay.All.Single(each => each.Name == name);
+        var day = FailureScenario.All.Single(each => each.Name == name);
         await using var lab = await Lab.OpenAsync(day.Shape);
         await day.SetUp(lab);
 

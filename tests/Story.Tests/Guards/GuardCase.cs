@@ -68,7 +68,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
 
     private static GuardCase OfAFailureScenario(string guard, string reason, string name)
     {
-        var scenario = BadDay.All.Single(each => each.Name == name);
+        var scenario = FailureScenario.All.Single(each => each.Name == name);
         return new(guard, reason, scenario.SetUp) { Shape = scenario.Shape };
     }
 

@@ -8,7 +8,7 @@ internal static class InterruptionProperty
     public static async Task RequireAsync(Situation situation, Choice choice)
     {
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await Trial.BeginAsync(lab, situation);
+        var trial = await InterruptionCase.BeginAsync(lab, situation);
         var points = choice.Among(trial.Points, situation);
         Assert.True(points.Count > 0, $"{situation.Name} has no such point among its {trial.Points.Count}.");
 

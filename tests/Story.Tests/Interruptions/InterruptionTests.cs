@@ -39,7 +39,7 @@ public sealed class InterruptionTests
         var bug = PlantedBug.All[name];
         var situation = Situations.Named(bug.Situation);
         await using var lab = await Lab.OpenAsync(situation.Shape);
-        var trial = await Trial.BeginAsync(lab, situation);
+        var trial = await InterruptionCase.BeginAsync(lab, situation);
 
         var first = await trial.FailuresAsync(trial.Points.Where(point => point.Other is null), bug).FirstOrDefaultAsync();
 

@@ -118,7 +118,7 @@ public sealed class OutagePropertyTests
 
     private static Task<IReadOnlyList<string>> FollowAsync(Lab lab, Outage outage, bool lasts)
     {
-        var day = new BadDay(outage.Name, "", _ => Task.CompletedTask)
+        var day = new FailureScenario(outage.Name, "", _ => Task.CompletedTask)
         {
             PassesOver = lasts ? outage.InVain : [],
             ByHand = [("correct bootCommands", CorrectAsync)],

@@ -85,7 +85,7 @@ internal static class AllEndToEndTests
             RestoreSeed.TrialOf("restore-seeds", 1, 2),
         ]),
         .. On(Nodes(3, Lab.NextMajor), [.. RoleTests.OnNextMajor, RestoreSeed.TrialOf("restore-seeds-9", 4)]),
-        .. BadDay.All.Where(day => day.OnRealNodes).Select(Day)
+        .. FailureScenario.All.Where(day => day.OnRealNodes).Select(Day)
             .OrderBy(day => day.Cluster, StringComparer.Ordinal)
             .ThenBy(day => Array.IndexOf(Named, day.Name)),
         .. Named.Where(name => name.StartsWith(SeedPrefix, StringComparison.Ordinal)).Select(Seed),
@@ -108,7 +108,7 @@ internal static class AllEndToEndTests
         return others.Prepend(first);
     }
 
-    private static EndToEndTest Day(BadDay day)
+    private static EndToEndTest Day(FailureScenario day)
     {
         var promise = $"{day.Story}: the printed commands lead to a green cluster";
         return Settled(day.Shape, new($"day-{day.Name}", promise, async lab => new(await day.RunAsync(lab))));

@@ -55,7 +55,7 @@ internal static class MajorVersionTests
             $"the first run ended otherwise: {halted.Ended?.Message ?? "well"}");
 
         var canary = halted.Roll!.Touched[0];
-        await UpgradeDays.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);
+        await UpgradeFailures.FillOtherNodesAsync(await lab.ClientAsync(), canary, lab.Cancellation);
 
         lab.Unconfigure("no.such.setting");
         var upgraded = await RollTests.UpgradeAsync(Lab.NextMajor)(lab);

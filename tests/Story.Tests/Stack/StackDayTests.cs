@@ -14,7 +14,7 @@ namespace Quorum.Stories.Stack;
 
 /// <summary>Failure scenarios for a stack. They run with both the embedded engine and the Pulumi engine.</summary>
 [FromNothing]
-public abstract partial class StackDays : LabScenario
+public abstract partial class StackFailureScenarios : LabScenario
 {
     private protected const string Provision = "ProvisionInfra";
 
@@ -204,7 +204,7 @@ public abstract partial class StackDays : LabScenario
 }
 
 [Trait(Tier.Name, Tier.Ci)]
-public sealed class EmbeddedDayTests : StackDays
+public sealed class EmbeddedStackFailureTests : StackFailureScenarios
 {
     /// <summary>
     /// Up to state format 4, the embedded AWS kept no list of its resources, and Destroy deleted the resource graph file as its last step.
@@ -308,7 +308,7 @@ public sealed class EmbeddedDayTests : StackDays
 }
 
 [NeedsProcess("Pulumi's CLI", Tier.Scheduled)]
-public sealed class PulumiDayTests : StackDays
+public sealed class PulumiStackFailureTests : StackFailureScenarios
 {
     [Fact]
     public async Task Update_KilledTwice_IsFinishedWithEachThingOnce()

@@ -14,7 +14,7 @@ namespace Quorum.Stories.BadDays.Guards;
 /// </summary>
 internal static partial class ParameterLosses
 {
-    private static readonly BadDay FromStatus = new("", "", _ => Task.CompletedTask);
+    private static readonly FailureScenario FromStatus = new("", "", _ => Task.CompletedTask);
 
     /// <summary>
     /// Matches the parts of a name that vary within one kind of parameter: slot, generation, time, or a user's -a or -b suffix.

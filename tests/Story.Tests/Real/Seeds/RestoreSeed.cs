@@ -111,5 +111,5 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         return name;
     }
 
-    private BadDay Day(string part) => new($"seed-{seed}-{part}", Promise, _ => Task.CompletedTask) { Documents = [] };
+    private FailureScenario Day(string part) => new($"seed-{seed}-{part}", Promise, _ => Task.CompletedTask) { Documents = [] };
 }

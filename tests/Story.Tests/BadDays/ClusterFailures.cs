@@ -5,12 +5,12 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which slots, volumes or disks fail.</summary>
-internal static class ClusterDays
+internal static class ClusterFailures
 {
     private const string Password = "refuses Quorum's own password";
     private const string Destroy = $"Destroy --confirm {Lab.ClusterName} --delete-data es-a1-data+es-b1-data+es-c1-data";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("healthy", "nothing is wrong, and a slot is just starting", async lab =>
         {

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Interruptions;
 /// Checks this property for one situation: no matter when the runner dies, following the advice of <c>Status</c> leads to the same cluster
 /// as an uninterrupted run.
 /// </summary>
-internal sealed class Trial(Lab lab, Situation situation, SavedState start, Origin origin)
+internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState start, Origin origin)
 {
     private const string Status = "Status", OtherCommand = "the other command";
 
@@ -35,13 +35,13 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
     private string Command => situation.Command;
 
     /// <summary>Sets up the situation and finds its interruption points.</summary>
-    public static async Task<Trial> BeginAsync(Lab lab, Situation situation)
+    public static async Task<InterruptionCase> BeginAsync(Lab lab, Situation situation)
     {
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
 
         await lab.RestoreAsync(start);
-        var trial = new Trial(lab, situation, start, await Origin.ReadAsync(lab));
+        var trial = new InterruptionCase(lab, situation, start, await Origin.ReadAsync(lab));
         await trial.CountAsync();
         return trial;
     }
@@ -184,7 +184,7 @@ internal sealed class Trial(Lab lab, Situation situation, SavedState start, Orig
 
     private Task FollowAsync()
     {
-        var day = new BadDay(situation.Name, Command, situation.SetUp);
+        var day = new FailureScenario(situation.Name, Command, situation.SetUp);
         return new Follower(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
     }
 

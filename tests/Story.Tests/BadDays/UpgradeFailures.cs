@@ -6,11 +6,11 @@ namespace Quorum.Stories.BadDays;
 /// <summary>
 /// Scenarios in which a run starts on a cluster with mixed versions. The end-to-end test upgrade-8.19-9.5 covers real nodes.
 /// </summary>
-internal static class UpgradeDays
+internal static class UpgradeFailures
 {
     private const string BrokenSetting = "no.such.setting";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("upgrade-taken-up", "an upgrade is taken up again after its canary failed", FailAtTheCanaryAsync)
         {

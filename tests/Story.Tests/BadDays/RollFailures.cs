@@ -4,12 +4,12 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which a roll runs into a problem that waiting does not fix.</summary>
-internal static class RollDays
+internal static class RollFailures
 {
     private const string Change = "indices.recovery.max_bytes_per_sec: 72mb";
     private const string WordList = "images/elasticsearch/config/words.txt";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("missing-word-list", "the new image lacks a word list that an index uses", LoseWordListAsync)
         {

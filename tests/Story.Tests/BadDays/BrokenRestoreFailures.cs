@@ -3,18 +3,18 @@ using Quorum.Aws;
 using Quorum.Clients.Aws;
 using Quorum.Elasticsearch;
 using Quorum.Snapshots;
-using static Quorum.Stories.BadDays.LostShardDays;
+using static Quorum.Stories.BadDays.LostShardFailures;
 using static Quorum.Stories.BadDays.WatchedIndex;
 using static Quorum.Testing.PromiseBrokenException;
 
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios that begin with an interrupted restore.</summary>
-internal static class BrokenRestoreDays
+internal static class BrokenRestoreFailures
 {
     private const string Copy = $"quorum-refill-{Notes}";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("old-record", "a record has outlived its restore, and the index loses a shard", async lab =>
         {
@@ -36,7 +36,7 @@ internal static class BrokenRestoreDays
             await lab.SendAsync("DELETE", $"/{Notes}");
         })
         {
-            Begins = LostShardDays.Restore,
+            Begins = LostShardFailures.Restore,
             Afterwards = lab => new WatchedIndex(lab, Notes).RequireDocumentsAsync(lostAs: Last),
         },
         new("broken-refill", "a refill ends early twice, while a client writes and another restore runs", async lab =>
@@ -44,7 +44,7 @@ internal static class BrokenRestoreDays
             await SaveNotesAsync(lab);
             await ChangeAndLoseAsync(lab);
 
-            const string confirmed = $"{LostShardDays.Restore} --confirm {Lab.ClusterName}";
+            const string confirmed = $"{LostShardFailures.Restore} --confirm {Lab.ClusterName}";
             Require(!(await lab.RunAsync(confirmed, interruptAt: "refilling")).Succeeded, "it was not interrupted");
             await new WatchedIndex(lab, Notes).RequireSameDefinitionAsync();
             await lab.MustAsync("Status");

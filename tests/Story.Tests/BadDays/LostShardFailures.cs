@@ -6,7 +6,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which an index loses shards. Data that was readable before the repair must be unchanged afterwards.</summary>
-internal static class LostShardDays
+internal static class LostShardFailures
 {
     public const string Notes = "notes";
     public const string Restore = $"RestoreData --restore-indices {Notes}";
@@ -15,7 +15,7 @@ internal static class LostShardDays
         "properties":{"vector":{"type":"dense_vector","dims":3}}
         """;
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("excluded-field", "a shard is lost, and the mapping leaves a field out of _source", async lab =>
         {

@@ -3,17 +3,17 @@ using Quorum.Stories.Snapshots;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Runs the failure scenarios on simulated nodes. Set <c>QUORUM_DAYS=a+b</c> to run only the named scenarios.</summary>
-public sealed class BadDayTests
+public sealed class FailureScenarioTests
 {
     public static IEnumerable<TheoryDataRow<string>> Days =>
         Chosen.Select((day, row) => new TheoryDataRow<string>(day.Name).WithTrait(Tier.Name, TierOf(day, row)));
 
-    private static IEnumerable<BadDay> Chosen =>
-        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : BadDay.All;
+    private static IEnumerable<FailureScenario> Chosen =>
+        Environment.GetEnvironmentVariable("QUORUM_DAYS") is { Length: > 0 } names ? names.Split('+').Select(Named) : FailureScenario.All;
 
     [Theory]
     [MemberData(nameof(Days))]
-    public async Task Day_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
+    public async Task Scenario_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
         var day = Named(name);
         await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? Place.Memory : Place.Process);
@@ -26,10 +26,10 @@ public sealed class BadDayTests
     public void Runbooks_EachOfThem_IsARow() => Assert.Equal(
         Directory.GetFiles(Path.Combine(ProcessRun.Repository, "docs", "runbooks")).Select(Path.GetFileNameWithoutExtension)
             .Except(["README"]).Order(),
-        BadDay.All.Select(day => day.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
+        FailureScenario.All.Select(day => day.Runbook).OfType<string>().Append(LostRegionTests.Runbook).Distinct().Order());
 
     [Fact]
-    public async Task Troubles_OfTheRunbooks_AreNotSeenOnAGoodDay()
+    public async Task Symptoms_OfTheRunbooks_AreNotSeenOnAHealthyCluster()
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled, Place.Memory);
 
@@ -48,11 +48,11 @@ public sealed class BadDayTests
         Assert.Equal(commands, string.Join('|', PrintedAdvice.First(printed)?.Commands ?? []));
 
     /// <summary>Returns a scenario's tier. CI runs half of the scenarios for each commit, and Test runs an eighth.</summary>
-    private static string TierOf(BadDay day, int row)
+    private static string TierOf(FailureScenario day, int row)
     {
         var later = Tier.InTurn(Tier.Ci, row, 2);
         return day is { NeedsProcess: null, IsLong: false } ? Tier.InTurn(Tier.Test, row, 8, later) : later;
     }
 
-    private static BadDay Named(string name) => BadDay.All.Single(day => day.Name == name);
+    private static FailureScenario Named(string name) => FailureScenario.All.Single(day => day.Name == name);
 }

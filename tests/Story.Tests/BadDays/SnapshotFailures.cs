@@ -5,7 +5,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which data is missing, and simply restoring the newest snapshot or its aliases would be wrong.</summary>
-internal static class SnapshotDays
+internal static class SnapshotFailures
 {
     private const int Few = 6;
     private const string Alerts = ".internal.alerts-default", Events = "events";
@@ -13,7 +13,7 @@ internal static class SnapshotDays
     private const string OnlyOrders =
         """{"indices":"orders","include_global_state":false,"metadata":{"policy":"orders-hourly"}}""";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("moved-alias", "indices are restored after their aliases have moved on", MoveAliasesAsync)
         {

@@ -7,11 +7,11 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which only a snapshot can repair the cluster.</summary>
-internal static class RestoreDays
+internal static class RestoreFailures
 {
     private const string Notes = "notes";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("dead-filter", "a deleted index's snapshot has an allocation filter that matches no node", async lab =>
         {

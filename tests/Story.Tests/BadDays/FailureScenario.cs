@@ -8,20 +8,20 @@ namespace Quorum.Stories.BadDays;
 /// A failure scenario. <paramref name="SetUp"/> breaks a healthy cluster, and a <see cref="Follower"/> then follows the printed advice.
 /// Afterwards the cluster must be green, have all its documents and have no leftovers.
 /// </summary>
-/// <remarks>Every public static <c>BadDay[]</c> field in this project is found by reflection, so new scenarios need no
+/// <remarks>Every public static <c>FailureScenario[]</c> field in this project is found by reflection, so new scenarios need no
 /// registration.</remarks>
 /// <param name="Story">A short description of what went wrong.</param>
-internal sealed record BadDay(string Name, string Story, Func<Lab, Task> SetUp)
+internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task> SetUp)
 {
     /// <summary>A time limit far above what any scenario needs. A scenario that hangs fails and reports its output.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
-    public static IReadOnlyList<BadDay> All => field ??=
+    public static IReadOnlyList<FailureScenario> All => field ??=
     [
-        .. typeof(BadDay).Assembly.GetTypes().OrderBy(type => type.Name, StringComparer.Ordinal)
+        .. typeof(FailureScenario).Assembly.GetTypes().OrderBy(type => type.Name, StringComparer.Ordinal)
             .SelectMany(type => type.GetFields(BindingFlags.Public | BindingFlags.Static))
-            .Where(rows => rows.FieldType == typeof(BadDay[]))
-            .SelectMany(rows => (BadDay[])rows.GetValue(null)!),
+            .Where(rows => rows.FieldType == typeof(FailureScenario[]))
+            .SelectMany(rows => (FailureScenario[])rows.GetValue(null)!),
     ];
 
     /// <summary>

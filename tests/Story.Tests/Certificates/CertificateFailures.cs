@@ -3,14 +3,14 @@ using Quorum.Stories.BadDays;
 namespace Quorum.Stories.Certificates;
 
 /// <summary>Scenarios in which a certificate has expired.</summary>
-internal static class CertificateDays
+internal static class CertificateFailures
 {
     private const string Runbook = "expired-certificate";
     private const string Named = @"problem: the nodes' certificates expired on \d{4}-\d\d-\d\d";
 
     private static readonly TimeSpan OverAYear = TimeSpan.FromDays(366);
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("certificates", "the certificates of running nodes have expired", lab => lab.PassAsync(OverAYear))
         {

@@ -10,11 +10,11 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which the cluster's secrets are rotated.</summary>
-internal static class SecretDays
+internal static class SecretFailures
 {
     private const string Rotate = "RotateSecrets";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("secret-leaked", "a secret of a cluster with Kibana has leaked, and the team rotates all of them", RotateAsync)
         {

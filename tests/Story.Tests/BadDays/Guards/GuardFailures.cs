@@ -5,12 +5,12 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays.Guards;
 
 /// <summary>Scenarios in which a safety check must stop a deployment.</summary>
-internal static class GuardDays
+internal static class GuardFailures
 {
     private const string Pin = "index.routing.allocation.require._name";
     private const string Change = "indices.recovery.max_bytes_per_sec: 74mb";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("clone-behind", "a slot is stopped, and the clone on call is a commit behind", StaleClone.SetUpAsync)
         {

@@ -6,7 +6,7 @@ using static Quorum.Testing.PromiseBrokenException;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which a command is interrupted, and the record of unfinished commands shows how to finish it.</summary>
-internal static class InterruptedDays
+internal static class InterruptedFailures
 {
     private const string Bad = "indices.recovery.max_bytes_per_sec: 73mb";
     private const string Other = "indices.recovery.max_bytes_per_sec: 74mb";
@@ -15,7 +15,7 @@ internal static class InterruptedDays
     /// <summary>The revisions that each lab's cluster ran before its scenario began.</summary>
     private static readonly ConditionalWeakTable<Lab, string> Good = [];
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("rollback-interrupted", "Ctrl+C after the first slot of a Rollback", InterruptRollbackAsync)
         {

@@ -4,11 +4,11 @@ using Quorum.Testing.Machine;
 namespace Quorum.Stories.BadDays;
 
 /// <summary>Scenarios in which a deployment goes wrong.</summary>
-internal static class DeployDays
+internal static class DeployFailures
 {
     private const string Change = "indices.recovery.max_bytes_per_sec: 71mb";
 
-    public static readonly BadDay[] All =
+    public static readonly FailureScenario[] All =
     [
         new("wrong-deploy", "a deployment succeeded, and applications can no longer begin an index", async lab =>
         {

@@ -5,7 +5,7 @@ using static Quorum.Stories.Stack.StackChange;
 namespace Quorum.Stories.Stack;
 
 // Scenarios in which the account's policies and tools interfere, or a replacement is left unfinished.
-public abstract partial class StackDays
+public abstract partial class StackFailureScenarios
 {
     private const string WithOwnKey = $"{Provision} --infra-options kmsKey=own";
 
