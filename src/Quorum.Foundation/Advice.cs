@@ -63,13 +63,13 @@ internal sealed record Advice(string Target, string? Argument = null)
     /// Returns whether to copy a category of options from the user's command line into this suggested command. For example, <c>Status</c>
     /// needs the options that select the cluster, but not those that configure it.
     /// </summary>
-    public bool Needs(Carry kind) => Target switch
+    public bool Needs(OptionPropagation kind) => Target switch
     {
         nameof(Docs) or "--help" => false,
         nameof(Status) or nameof(Logs) or nameof(Snapshot) or nameof(Rollback) or "Curl" or "Kibana" or "LocalDown" =>
-            kind == Carry.Address,
-        nameof(StartSlots) or "Restart" or "RenewDue" or "History" => kind == Carry.Address,
-        _ => kind != Carry.Never,
+            kind == OptionPropagation.Address,
+        nameof(StartSlots) or "Restart" or "RenewDue" or "History" => kind == OptionPropagation.Address,
+        _ => kind != OptionPropagation.Never,
     };
 
     public override string ToString()

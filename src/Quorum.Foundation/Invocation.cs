@@ -4,7 +4,7 @@ namespace Quorum.Foundation;
 /// <param name="typed">The words of the command line.</param>
 /// <param name="options">The command-line name of each setting, and whether suggested commands repeat it.</param>
 internal sealed class Invocation(
-    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, Carry Carry)> options)
+    string profile, IReadOnlyList<string> typed, IReadOnlyList<(string Name, OptionPropagation Carry)> options)
 {
     public const string Script = "./build.sh";
 
@@ -62,7 +62,7 @@ internal sealed class Invocation(
     /// <summary>Returns the arguments of this run that must be added to the suggested command.</summary>
     public IEnumerable<string> Carried(Advice advice)
     {
-        if (!advice.Needs(Carry.Address) || IsOfAnotherCluster(advice)) return [];
+        if (!advice.Needs(OptionPropagation.Address) || IsOfAnotherCluster(advice)) return [];
 
         var own = advice.Options.ToLookup(option => option.Name, option => option.Value);
         var words = options
@@ -79,9 +79,9 @@ internal sealed class Invocation(
     /// </summary>
     public IEnumerable<(string Name, string? Value)> Shaping(Advice command)
     {
-        if (!command.Needs(Carry.Shape)) yield break;
+        if (!command.Needs(OptionPropagation.Shape)) yield break;
 
-        foreach (var option in options.Where(each => each.Carry == Carry.Shape || each.Name == "--infra-options"))
+        foreach (var option in options.Where(each => each.Carry == OptionPropagation.Shape || each.Name == "--infra-options"))
         {
             var words = AsTyped(option.Name);
             if (words is []) continue;

@@ -48,8 +48,8 @@ public static class Decider
         OpenSet.IsToBeStopped,
         OpenSet.IsBack,
         OpenSet.HasOtherRoles,
-        UnfitSlots.FailedCopiesAreTriedAgain,
-        UnfitSlots.RollBackOrHalt,
+        SlotsRejectingShards.FailedCopiesAreTriedAgain,
+        SlotsRejectingShards.RollBackOrHalt,
         OpenSet.Recovers,
         End.EverySlotIsUp,
         NextSet.IsToBeChosen,
@@ -62,9 +62,9 @@ public static class Decider
         // The last look before a stop must be a fresh one: what was down may be back.
         if (decision.Kind == DecisionKind.Stop && !view.IsFresh) decision = new(DecisionKind.Wait, decision.Slots, WaitFor.Reading);
         if (decision.MayWaitForMoves) decision = BlockingMoves.AreCancelled(view) ?? decision;
-        var hopeless = decision.Kind == DecisionKind.Wait ? HopelessWait.InsteadOf(decision.Why, view) : null;
+        var hopeless = decision.Kind == DecisionKind.Wait ? StuckClusterCheck.InsteadOf(decision.Why, view) : null;
         if (hopeless is not null)
-            decision = Wait(view, decision.For, hopeless, HopelessWait.Patience(policy), decision.Slots);
+            decision = Wait(view, decision.For, hopeless, StuckClusterCheck.Patience(policy), decision.Slots);
         return WithinBudgets(view, decision);
     }
 

@@ -21,7 +21,7 @@ internal sealed partial record KilledRunner(IReadOnlyList<string> KilledAt, bool
         while (true)
         {
             // Read a process's output on a dedicated thread. With a busy thread pool, the runner would be killed too late.
-            var succeeded = lab.Place == Place.Memory
+            var succeeded = lab.Place == LabMode.Memory
                 ? await InMemoryAsync(lab, IsNewStep)
                 : await Task.Factory.StartNew(() => AsAProcess(lab, IsNewStep), TaskCreationOptions.LongRunning);
             if (succeeded is not null) return new(steps, succeeded.Value, $"{output}");

@@ -128,7 +128,7 @@ internal sealed partial class Lab
         using var http = new LocalAccessKey(Settings.LocalKeyFile).Client();
         using var answer = await http.SendAsync(new(method, $"{Settings.LocalEndpoint}/_quorum/{path}"), Cancellation);
         var text = await answer.Content.ReadAsStringAsync(Cancellation);
-        PromiseBrokenException.Require(answer.IsSuccessStatusCode, $"{path}: {text}");
+        GuaranteeViolatedException.Require(answer.IsSuccessStatusCode, $"{path}: {text}");
     }
 
     /// <summary>Sets the services' desired count to 0, and waits until their tasks have stopped.</summary>

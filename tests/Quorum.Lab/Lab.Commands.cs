@@ -19,7 +19,7 @@ namespace Quorum.Testing;
 internal sealed record LabRun(string Command, bool Succeeded, string Output);
 
 /// <summary>The environment and the callbacks for one run of a command.</summary>
-internal sealed record RunWatch
+internal sealed record RunHooks
 {
     public Dictionary<string, string> Variables { get; } = [];
 
@@ -27,7 +27,7 @@ internal sealed record RunWatch
     public int? Columns { get; init; }
 
     /// <summary>Replies to the run's questions. By default, nobody is there to reply.</summary>
-    public Keyboard Keyboard { get; init; } = new(_ => null, IsAtATerminal: false);
+    public UserPrompt Keyboard { get; init; } = new(_ => null, IsAtATerminal: false);
 
     public CancellationToken CtrlC { get; init; }
 
@@ -105,7 +105,7 @@ internal sealed partial class Lab
     public async Task<LabRun> MustAsync(params string[] words)
     {
         var run = await RunAsync(words);
-        PromiseBrokenException.Require(run.Succeeded, $"{run.Command} failed: {run.Output}");
+        GuaranteeViolatedException.Require(run.Succeeded, $"{run.Command} failed: {run.Output}");
         return run;
     }
 
@@ -122,12 +122,12 @@ internal sealed partial class Lab
             if (interruptAt is null || !text.Contains(interruptAt, StringComparison.Ordinal)) return;
 
             // An in-memory lab has only one thread, so an asynchronous cancellation would arrive after the command has finished.
-            if (Place == Place.Memory) interrupt.Cancel();
+            if (Place == LabMode.Memory) interrupt.Cancel();
             else _ = interrupt.CancelAsync();
         }
     }
 
-    public async Task<LabRun> RunAsync(string[] words, RunWatch? watch = null)
+    public async Task<LabRun> RunAsync(string[] words, RunHooks? watch = null)
     {
         Cancellation.ThrowIfCancellationRequested();
         if (Page.Given(words, "profile") is { } named) Profile = named;
@@ -149,7 +149,7 @@ internal sealed partial class Lab
     private static QuorumSettings SettingsOf(BuildInput input) =>
         input.Problems.Count > 0 ? throw new InputException(input.Problems) : LocalCloudProcess.Locate(GivenSettings.Read(input));
 
-    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunWatch watch)
+    private async Task<bool> RunAsync(BuildInput input, TextWriter screen, RunHooks watch)
     {
         var targets = input.Targets.SelectMany(target => Plans.GetValueOrDefault(target, target).Split(' '))
             .Except(input.Items(BuildShape.Skip));

@@ -42,7 +42,7 @@ internal sealed partial class Lab
     public async Task<DeployRun> MustDeployAsync(QuorumSettings? settings = null)
     {
         var run = await TryDeployAsync(settings);
-        PromiseBrokenException.Require(run.Ended is null, $"{run.Ended}");
+        GuaranteeViolatedException.Require(run.Ended is null, $"{run.Ended}");
         if (IsReal) await RequireRealNodesAsync();
         return run;
     }

@@ -27,22 +27,22 @@ internal sealed partial class Lab : IAsyncDisposable
     /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMinutes(5);
 
-    private static readonly ConcurrentDictionary<(string Shape, Place), SavedState> Saved = new();
+    private static readonly ConcurrentDictionary<(string Shape, LabMode), SavedState> Saved = new();
 
     private readonly MemoryMachine? _machine;
     private CancellationTokenSource _end = new();
 
-    private Lab(Place place, MemoryMachine? machine)
+    private Lab(LabMode place, MemoryMachine? machine)
     {
         Place = place;
-        Copy = new(prefersMemory: place == Place.Memory);
+        Copy = new(prefersMemory: place == LabMode.Memory);
         _machine = machine;
         Begin(ScenarioLimit);
     }
 
-    public Place Place { get; }
+    public LabMode Place { get; }
 
-    public bool IsReal => Place == Place.Real;
+    public bool IsReal => Place == LabMode.Real;
 
     /// <summary>The checkout. Unless the lab is in memory, this object can also run the compiled build as a process.</summary>
     public RepositoryCopy Copy { get; }
@@ -58,15 +58,15 @@ internal sealed partial class Lab : IAsyncDisposable
     public World World => _machine!.WorldAt(Path.Combine(Clouds, Profile));
 
     /// <summary>The simulated network conditions. Available only in an in-memory lab.</summary>
-    public Conditions Conditions => _machine!.Conditions;
+    public NetworkConditions Conditions => _machine!.Conditions;
 
     private string Clouds => At(".nuke/temp/local");
 
     private int Port => _machine?.Port ?? Copy.Port;
 
-    public static async Task<Lab> OpenAsync(Shape shape, Place place = Place.Memory)
+    public static async Task<Lab> OpenAsync(Shape shape, LabMode place = LabMode.Memory)
     {
-        var lab = new Lab(place, place == Place.Memory ? await MemoryMachine.EnterAsync() : null);
+        var lab = new Lab(place, place == LabMode.Memory ? await MemoryMachine.EnterAsync() : null);
         try
         {
             await lab.TakeAsync(shape);
@@ -121,7 +121,7 @@ internal sealed partial class Lab : IAsyncDisposable
     public async Task RequireRealNodesAsync()
     {
         var cloud = await new LocalCloudProcess(Settings, Clock).FindAsync(Cancellation);
-        PromiseBrokenException.Require(cloud?.Runtime == "containers", $"the test needs real nodes, and got {cloud?.RuntimeReason}");
+        GuaranteeViolatedException.Require(cloud?.Runtime == "containers", $"the test needs real nodes, and got {cloud?.RuntimeReason}");
     }
 
     public async ValueTask DisposeAsync()

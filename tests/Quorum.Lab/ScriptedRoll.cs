@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorum.Elasticsearch;
 using Quorum.Smoke;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Testing;
 

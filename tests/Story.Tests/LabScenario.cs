@@ -15,7 +15,7 @@ public abstract class LabScenario : IAsyncLifetime
         var test = (IXunitTest)TestContext.Current.Test!;
         var empty = test.TestMethod.Method.GetCustomAttribute<FromNothingAttribute>()
             ?? GetType().GetCustomAttribute<FromNothingAttribute>();
-        var place = test.Traits.ContainsKey(NeedsProcessAttribute.Trait) ? Place.Process : Place.Memory;
+        var place = test.Traits.ContainsKey(NeedsProcessAttribute.Trait) ? LabMode.Process : LabMode.Memory;
 
         Lab = await Lab.OpenAsync(empty?.Shape ?? Shape, place);
     }

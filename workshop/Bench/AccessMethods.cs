@@ -94,8 +94,8 @@ internal static partial class AccessMethods
     private static partial Regex Acknowledged();
 
     /// <param name="Aims">The performance targets, or null for the baseline access method.</param>
-    private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Aims? Aims);
+    private sealed record AccessMethod(string Name, string Access, string Plugin, int DelayMilliseconds, Targets? Aims);
 
     /// <param name="Writes">The target number of writes, as a fraction of the writes with direct access.</param>
-    private sealed record Aims(int Unchanged, int Roll, double Time, double Writes, int Drill);
+    private sealed record Targets(int Unchanged, int Roll, double Time, double Writes, int Drill);
 }

@@ -43,7 +43,7 @@ internal static class ContextMemory
 
     private static Task<double> PeakAsync(Sandbox sandbox, params string[] targets)
     {
-        Filler.Write(Path.Combine(sandbox.ConfigFolder, "model.bin"), Megabytes);
+        RandomFiles.Write(Path.Combine(sandbox.ConfigFolder, "model.bin"), Megabytes);
         return sandbox.PeakMegabytesAsync(targets);
     }
 }

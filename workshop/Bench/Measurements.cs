@@ -44,9 +44,13 @@ internal sealed record Measurements(string Root, int Runs)
         var page = Path.Combine(Root, "workshop", "Bench", "results.md");
         var table = new PublishedTable(File.ReadAllText(page));
         // If the table keeps rows from an earlier run, the new rows are labelled with their own date.
-        var isComplete = !table.Lines.Select(point => point.Key).Intersect(Points.All.Keys).Except(Rows.Select(row => row.Name)).Any();
+        var isComplete = !table.Lines.Select(point => point.Key)
+            .Intersect(AllBenchmarks.All.Keys)
+            .Except(Rows.Select(row => row.Name))
+            .Any();
         var note = isComplete ? "" : table.Caption.Contains(Machine(), StringComparison.Ordinal) ? $", {Today}" : $", {Today}, {Machine()}";
-        File.WriteAllText(page, table.With($"{(isComplete ? Caption() : table.Caption)}\n\n{Row.Header}", Points.All.Keys, Lines(note)));
+        File.WriteAllText(
+            page, table.With($"{(isComplete ? Caption() : table.Caption)}\n\n{Row.Header}", AllBenchmarks.All.Keys, Lines(note)));
 
         var manual = Path.Combine(Root, "docs", "reference", "benchmarks.md");
         File.WriteAllText(manual, UsersTable.Into(File.ReadAllText(manual), new(File.ReadAllText(page))));

@@ -18,7 +18,7 @@ internal static class Moves
             return;
         }
 
-        await using var lab = await Lab.OpenAsync(Shape.Deployed, Place.Real);
+        await using var lab = await Lab.OpenAsync(Shape.Deployed, LabMode.Real);
         await using var old = new OldNode(lab);
         await old.StartAsync(OldImage);
         using var here = await PlainClient.OpenAsync(lab, 0);

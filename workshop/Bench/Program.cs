@@ -5,7 +5,7 @@ using Quorum.Foundation;
 // Quorum.Bench ROOT [runs=N] [POINT+POINT…] [publish]: measures and writes artifacts/bench.json and bench.md. ./build.sh Bench calls it.
 const int defaultRuns = 3, mostRuns = 100, badInput = 2, notMeasured = 3;
 
-var points = Points.All;
+var points = AllBenchmarks.All;
 var runs = defaultRuns;
 var chosen = new List<string>();
 var publish = false;

@@ -72,7 +72,7 @@ internal sealed class Pushes(Measurements bench, string host)
     {
         using var folder = new TempFolder();
         var files = Enumerable.Range(0, layers).Select(layer => $"{tag}{layer}").ToList();
-        foreach (var file in files) Filler.Write(folder[file], megabytes);
+        foreach (var file in files) RandomFiles.Write(folder[file], megabytes);
         File.WriteAllLines(folder["Dockerfile"], [$"FROM {from}", .. files.Select(file => $"COPY {file} /")]);
         // Use Docker's classic builder, as BuildImage does.
         await _shell.With("DOCKER_BUILDKIT", "0").RunAsync("docker", "build", "-q", "-t", $"{Local}:{tag}", folder.Root);

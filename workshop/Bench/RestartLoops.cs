@@ -10,15 +10,15 @@ internal static class RestartLoops
 
     public static async Task RunAsync(Measurements bench)
     {
-        var (sixNodes, whyNot) = await RollRace.FindShapeAsync(bench.Shell);
+        var (sixNodes, whyNot) = await RollComparison.FindShapeAsync(bench.Shell);
         if (sixNodes is null)
         {
             bench.Add(new(Point, Duration, "s", []) { Skipped = whyNot });
             return;
         }
 
-        await using var lab = await Lab.OpenAsync(sixNodes.With(("InfraOptions", "loadBalancer=true")), Place.Real);
-        var race = new RollRace(lab);
+        await using var lab = await Lab.OpenAsync(sixNodes.With(("InfraOptions", "loadBalancer=true")), LabMode.Real);
+        var race = new RollComparison(lab);
         await race.DeployAsync();
         await lab.Clock.Delay(Registration, lab.Cancellation);
 

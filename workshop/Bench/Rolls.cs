@@ -10,15 +10,15 @@ internal static class Rolls
 
     public static async Task RunAsync(Measurements bench)
     {
-        var (sixNodes, whyNot) = await RollRace.FindShapeAsync(bench.Shell);
+        var (sixNodes, whyNot) = await RollComparison.FindShapeAsync(bench.Shell);
         if (sixNodes is null)
         {
             bench.Add(new(Point, Faster, "×", []) { Aim = Aim, Skipped = whyNot });
             return;
         }
         var compose = await bench.ComposeAsync();
-        await using var lab = await Lab.OpenAsync(sixNodes, Place.Real);
-        var race = new RollRace(lab);
+        await using var lab = await Lab.OpenAsync(sixNodes, LabMode.Real);
+        var race = new RollComparison(lab);
         bench.Add(new(Point, "first `Deploy`", "s", [await race.DeployAsync()], Compose.Peer, compose.Values) { Skipped = compose.WhyNot });
         List<Restarts> ours = [], loop = [];
         for (var run = 1; run <= bench.Runs; run++)

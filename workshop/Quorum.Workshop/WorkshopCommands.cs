@@ -14,11 +14,11 @@ internal static class WorkshopCommands
 
     /// <summary>Runs a target without overwriting the previous run's report.</summary>
     public static Task ShowAsync(this BuildSession session, string name, Func<CommandRun, Task> show) =>
-        session.RunAsync(new Shown(name, show));
+        session.RunAsync(new DelegateView(name, show));
 
     /// <summary>Runs a target that writes files and does not support a dry run.</summary>
     public static Task MakeAsync(this BuildSession session, string name, Func<CommandRun, Task<StageOutcome>> make) =>
-        session.RunAsync(new Made(name, make));
+        session.RunAsync(new DelegateCommand(name, make));
 
     public static void Say(string line) => Log.Information("{Line}", line);
 
@@ -46,14 +46,14 @@ internal static class WorkshopCommands
         void ShowCount() => command.Progress.Report(StageProgress.Notice("tests", $"{run.Done} of {chosen.Count} done"));
     }
 
-    private sealed record Shown(string Target, Func<CommandRun, Task> Show) : View
+    private sealed record DelegateView(string Target, Func<CommandRun, Task> Show) : View
     {
         public override string Name => Target;
 
         protected override Task ShowAsync(CommandRun run) => Show(run);
     }
 
-    private sealed record Made(string Target, Func<CommandRun, Task<StageOutcome>> Make) : Command
+    private sealed record DelegateCommand(string Target, Func<CommandRun, Task<StageOutcome>> Make) : Command
     {
         public override string Name => Target;
 

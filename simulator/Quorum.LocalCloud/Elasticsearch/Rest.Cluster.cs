@@ -43,7 +43,7 @@ public sealed partial class Rest
     // Health does not fail for an index that is not there: it is red, and may be waited for.
     private ClusterHealth Count(RestCall call, ClusterState state, out bool missing)
     {
-        var choice = new IndexChoice(call, call.Route!);
+        var choice = new IndexExpression(call, call.Route!);
         missing = choice.Named.Any(name => !IsInUse(state, name));
         if (call["index"] is not null) return model.Health(state, [.. choice.Of(state)]);
         // During a roll every node is asked several times a second.

@@ -49,7 +49,7 @@ public sealed partial class Rest
     /// <summary>Returns the indices that the request's path selects.</summary>
     private static IEnumerable<IndexState> Find(ClusterState state, RestCall call)
     {
-        var choice = new IndexChoice(call, call.Route!);
+        var choice = new IndexExpression(call, call.Route!);
         var missing = choice.Named.FirstOrDefault(name => !IsInUse(state, name));
         if (missing is not null) throw RestError.IndexNotFound(missing);
 
@@ -67,7 +67,7 @@ public sealed partial class Rest
     /// <summary>Responds with 404 only if an explicitly named index is missing. A wildcard that matches nothing gets 200.</summary>
     private static RestReply Exists(RestCall call, ClusterState state)
     {
-        var isMissing = new IndexChoice(call, call.Route!).Named.Any(name => !IsInUse(state, name));
+        var isMissing = new IndexExpression(call, call.Route!).Named.Any(name => !IsInUse(state, name));
         return RestReply.Empty(isMissing ? 404 : 200);
     }
 

@@ -28,7 +28,7 @@ public sealed partial class Rest
     {
         var wants = Wanted(call, call["metric"], StateMetrics);
         // The state leaves out a name that it does not have. Without any name it has the hidden indices too.
-        IndexState[] indices = call["index"] is null or "_all" ? [.. state.Indices] : [.. new IndexChoice(call, call.Route!).Of(state)];
+        IndexState[] indices = call["index"] is null or "_all" ? [.. state.Indices] : [.. new IndexExpression(call, call.Route!).Of(state)];
         return new
         {
             cluster_name = state.Name,

@@ -36,7 +36,7 @@ public sealed partial class Rest(World world, ClusterModel model, NodeSecurities
         try
         {
             var route = Array.Find(Routes, each => each.Takes(call));
-            if (route is not null && OtherApis.IsUnimplementedApi(call, route)) route = null;
+            if (route is not null && UnimplementedApis.IsUnimplementedApi(call, route)) route = null;
             call.Route = route;
             if (securities.Find(call.Node) is { } security) call.Caller = _guard.Admit(security, call, route);
             if (route is null) throw RestError.NotModelled(call);

@@ -34,7 +34,7 @@ public sealed class SimulatedNodes : ITaskRuntime, IAsyncDisposable
     internal int MostSnapshotsRead { get => _rest.MostSnapshotsRead; set => _rest.MostSnapshotsRead = value; }
 
     /// <summary>Buckets of other regions and accounts, for an <c>s3</c> repository. They last as long as this process.</summary>
-    internal List<OtherBucket> OtherBuckets { get; } = [];
+    internal List<ExternalBucket> OtherBuckets { get; } = [];
 
     internal IReadOnlyList<Route> Routes => _rest.Routes;
 

@@ -33,7 +33,7 @@ public sealed class StateStore(World world) : IDisposable
     internal const string FolderName = "state";
 
     /// <summary>Null when the state was written in this folder and for this port.</summary>
-    internal Relocation? Relocation { get; private set; }
+    internal StateRelocation? Relocation { get; private set; }
 
     private string Folder => Path.Combine(world.Folder, FolderName);
 
@@ -140,7 +140,7 @@ public sealed class StateStore(World world) : IDisposable
                     + $"When you run the command again, {rest}");
         }
 
-        if (new Relocation(_kept, world.Options) is not { IsNeeded: true } relocation) return;
+        if (new StateRelocation(_kept, world.Options) is not { IsNeeded: true } relocation) return;
         relocation.Apply(_kept);
         // The next write replaces the whole file, so that it never mixes two places.
         (Relocation, _snapshotDue) = (relocation, true);

@@ -78,9 +78,9 @@ internal sealed class TopicStore(World world) : IStatePart
         return null;
     }
 
-    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, new Saved(_topics, _subscriptions));
+    public void Write(Utf8JsonWriter writer) => JsonSerializer.Serialize(writer, new SavedTopics(_topics, _subscriptions));
 
-    public void Read(JsonElement json) => (_topics, _subscriptions) = json.Deserialize<Saved>() ?? new([], []);
+    public void Read(JsonElement json) => (_topics, _subscriptions) = json.Deserialize<SavedTopics>() ?? new([], []);
 
     private void Subscribe(Recipient recipient)
     {
@@ -95,5 +95,5 @@ internal sealed class TopicStore(World world) : IStatePart
     private bool HasExpired(Subscription subscription) =>
         subscription.Token is not null && world.UtcNow - subscription.Made > TimeToConfirm;
 
-    private sealed record Saved(List<Topic> Topics, List<Subscription> Subscriptions);
+    private sealed record SavedTopics(List<Topic> Topics, List<Subscription> Subscriptions);
 }

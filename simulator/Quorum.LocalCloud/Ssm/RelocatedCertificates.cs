@@ -31,7 +31,7 @@ internal static class RelocatedCertificates
     });
 
     /// <returns>The reissued certificate, or null if a different CA issued the original.</returns>
-    private static string? Reissue(string certificatePem, string authorityPem, Relocation relocation)
+    private static string? Reissue(string certificatePem, string authorityPem, StateRelocation relocation)
     {
         using var certificate = X509Certificate2.CreateFromPem(certificatePem);
         using var authority = X509Certificate2.CreateFromPem(authorityPem, authorityPem);
@@ -49,7 +49,7 @@ internal static class RelocatedCertificates
         return signed.ExportCertificatePem() + "\n";
     }
 
-    private static X509Extension Moved(X509SubjectAlternativeNameExtension names, Relocation relocation)
+    private static X509Extension Moved(X509SubjectAlternativeNameExtension names, StateRelocation relocation)
     {
         var moved = new SubjectAlternativeNameBuilder();
         foreach (var name in names.EnumerateDnsNames()) moved.AddDnsName(name);

@@ -26,7 +26,7 @@ internal static class BlockingMoves
     }
 
     /// <summary>Returns the relocations that block the recovery of a missing shard copy and will not finish soon.</summary>
-    public static IEnumerable<Arrival> LongMoves(RollView view, Recoveries recoveries) =>
+    public static IEnumerable<IncomingCopy> LongMoves(RollView view, Recoveries recoveries) =>
         Of(view, shard => recoveries.ThrottledOn.GetValueOrDefault($"{shard}")).Where(move =>
             view.Cluster.Nodes[move.Slot] is { } target && recoveries.BytesLeft(move, target) > target.CopyRate * LongMove.TotalSeconds);
 
@@ -43,19 +43,19 @@ internal static class BlockingMoves
     /// Returns the replicas that Elasticsearch is rebalancing away from slots that are about to stop. The roll may cancel these relocations
     /// after the restart, so that it need not wait for a full copy on another node.
     /// </summary>
-    public static IEnumerable<Arrival> OutlastingAStopOf(RollView view, SlotSet set) =>
+    public static IEnumerable<IncomingCopy> OutlastingAStopOf(RollView view, SlotSet set) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving
         from copy in shard.Copies
         where copy is { Primary: false, Target: >= 0 } && set.Contains(copy.Slot) && PlacementRules.MayHold(view, shard, copy.Slot)
-        select new Arrival(shard.Index, shard.Number, copy.Target!.Value);
+        select new IncomingCopy(shard.Index, shard.Number, copy.Target!.Value);
 
     /// <summary>
     /// Returns the relocations that keep an unassigned shard copy waiting. A node runs only a few recoveries at once, and each relocation
     /// counts towards that limit.
     /// </summary>
     /// <param name="throttledOn">Returns the slots that would take a shard's replica if it were not for that limit.</param>
-    private static IEnumerable<Arrival> Of(RollView view, Func<ShardView, SlotSet> throttledOn)
+    private static IEnumerable<IncomingCopy> Of(RollView view, Func<ShardView, SlotSet> throttledOn)
     {
         var (memory, cluster, set) = (view.Memory, view.Cluster, view.Record.OpenSet);
         if (cluster.Relocating == 0 && memory.Outlasting.IsEmpty) return [];
@@ -76,8 +76,8 @@ internal static class BlockingMoves
 
     /// <summary>Returns the relocations of the nodes that must send or receive a throttled replica, and are at their limit.</summary>
     /// <param name="others">Further recoveries that count towards the limits.</param>
-    private static IEnumerable<Arrival> InTheWay(
-        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, Arrival Arrival)> others)
+    private static IEnumerable<IncomingCopy> InTheWay(
+        RollView view, Func<ShardView, SlotSet> throttledOn, SlotSet receivers, List<(int Sender, IncomingCopy Arrival)> others)
     {
         var throttled = Awaited(view).Where(shard => !throttledOn(shard).IsEmpty).ToList();
         if (throttled is []) return [];
@@ -91,22 +91,22 @@ internal static class BlockingMoves
         return moves.Where(move => senders.Contains(move.Sender) || targets.Contains(move.Arrival.Slot)).Select(move => move.Arrival);
     }
 
-    private static List<(int Sender, Arrival Arrival)> Initializing(RollView view) =>
+    private static List<(int Sender, IncomingCopy Arrival)> Initializing(RollView view) =>
     [
         .. from shard in view.Cluster.Shards
            where shard.Placed != shard.Started
            from copy in shard.Copies
            where copy.State == CopyState.Initializing
-           select (shard.PrimarySlot, new Arrival(shard.Index, shard.Number, copy.Slot)),
+           select (shard.PrimarySlot, new IncomingCopy(shard.Index, shard.Number, copy.Slot)),
     ];
 
     /// <summary>Returns all relocations with their sending slots. The primary always sends the files, even when a replica moves.</summary>
-    private static IEnumerable<(int Sender, Arrival Arrival)> Moves(RollView view) =>
+    private static IEnumerable<(int Sender, IncomingCopy Arrival)> Moves(RollView view) =>
         from shard in view.Cluster.Shards
         where shard.IsMoving
         from copy in shard.Copies
         where copy.Target >= 0
-        select (shard.PrimarySlot, new Arrival(shard.Index, shard.Number, copy.Target!.Value));
+        select (shard.PrimarySlot, new IncomingCopy(shard.Index, shard.Number, copy.Target!.Value));
 
     private static SlotSet Occupied(IEnumerable<int> slots, int limit) =>
         SlotSet.Of(slots.CountBy(slot => slot).Where(each => each.Key >= 0 && each.Value >= limit).Select(each => each.Key));

@@ -18,7 +18,7 @@ internal static class MovesDuringAStop
     /// Returns the relocations that would move a shard's last started copy to a stopping node. The caller cancels them, so that the shard
     /// stays available when the node exits.
     /// </summary>
-    public static IEnumerable<Arrival> OfLastCopies(RollView view)
+    public static IEnumerable<IncomingCopy> OfLastCopies(RollView view)
     {
         var stopping = view.Stopping & view.Cluster.Joined;
         var hasJustCancelled = view.Memory.HasCancelled && view.Now - view.Memory.LastActionAt < BetweenCancels;
@@ -28,6 +28,6 @@ internal static class MovesDuringAStop
                where shard.IsMoving && !shard.HasStartedOutside(stopping)
                from copy in shard.Copies
                where copy is { Primary: true, Target: not null } && copy.MovesInto(stopping) && !stopping.Contains(copy.Slot)
-               select new Arrival(shard.Index, shard.Number, copy.Target!.Value);
+               select new IncomingCopy(shard.Index, shard.Number, copy.Target!.Value);
     }
 }

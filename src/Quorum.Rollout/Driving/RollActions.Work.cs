@@ -15,7 +15,7 @@ internal sealed partial class RollActions
     /// </summary>
     private static readonly TimeSpan MeasureEvery = TimeSpan.FromSeconds(15);
 
-    private readonly WorkWatch _work = new(world);
+    private readonly TransferTracker _work = new(world);
     private DateTimeOffset _measuredAt;
     private int _measurements;
 

@@ -9,7 +9,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
     private const string WayOut = "if access was denied, check your permissions (ssm:*Parameter); otherwise wait, and run again";
 
     private DateTimeOffset _heartbeat;
-    private LockTerm? _term;
+    private LockLease? _term;
 
     /// <summary>Gets the other holder when a heartbeat during some work finds one.</summary>
     internal Action<string>? WhenLost { get; init; }
@@ -85,7 +85,7 @@ public sealed class RollLock(IRollStore store, LockOwner owner, IClock clock, Po
 
     /// <summary>Returns the term within which a call may be sent. An overdue heartbeat is made up for first.</summary>
     /// <exception cref="TransientPortException">Another run has the lock.</exception>
-    internal async ValueTask<LockTerm> TermAsync()
+    internal async ValueTask<LockLease> TermAsync()
     {
         var term = _term;
         if (term is { IsRenewalOverdue: false }) return term;

@@ -60,7 +60,7 @@ public sealed record RollMemory
     internal DateTimeOffset? RetriedAt { get; init; }
 
     /// <summary>The moves of replicas whose source this run has stopped with the open set.</summary>
-    internal ImmutableHashSet<Arrival> Outlasting { get; init; } = [];
+    internal ImmutableHashSet<IncomingCopy> Outlasting { get; init; } = [];
 
     /// <summary>The last step of this run was to cancel moves.</summary>
     internal bool HasCancelled { get; init; }

@@ -8,5 +8,5 @@ internal sealed record Recoveries(IReadOnlyDictionary<string, long> Running, IRe
     /// <summary>Names a recovery by its target too, because several copies of a shard can move at once.</summary>
     public static string NameOf(string index, int shard, string targetName) => $"[{index}][{shard}] {targetName}";
 
-    public long BytesLeft(Arrival move, NodeView target) => Running.GetValueOrDefault(NameOf(move.Index, move.Shard, target.Name));
+    public long BytesLeft(IncomingCopy move, NodeView target) => Running.GetValueOrDefault(NameOf(move.Index, move.Shard, target.Name));
 }

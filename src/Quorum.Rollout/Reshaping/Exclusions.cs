@@ -37,7 +37,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         var stamped = Enumerable.Range(0, wanted.Count + 1).Select(variant => Stamped(wanted, variant));
 
         var isAlone = configured.Count == 0 && wanted.All(each => each.Setting == OfNames);
-        if (Marks.Ours(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
+        if (RemovalMarks.Ours(names).Any() && !isAlone) return !isForced && stamped.Any(IsStored) ? [] : [stamped.First(ChangesAll)];
 
         var plain = wanted.ToDictionary(each => each.Setting, each => each.IsCopy ? null : each.Text);
         if (IsStored(plain) && (isAlone || !isForced)) return [];
@@ -78,7 +78,7 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
         if (Array.Find(Items(text), IsStamp) is { } stamp) return stamp.EndsWith(CopyMark(WithoutStamp(text)), StringComparison.Ordinal);
 
         // Earlier releases copied the names without a stamp.
-        var ours = Marks.Ours(Items(text)).ToList();
+        var ours = RemovalMarks.Ours(Items(text)).ToList();
         return ours.Count > 0
             && configured.TryGetValue(setting, out var inFile)
             && TheirItems(text).SequenceEqual(Items(inFile).Except(ours));
@@ -113,7 +113,8 @@ internal sealed class Exclusions(IReadOnlyDictionary<string, string> given, IRea
     /// <summary>Has a hash of the copied items, because a copy that the team has edited must stay after the drain.</summary>
     private static string CopyMark(string list) => $"-copy-{ShortHash.Of(TheirItems(list))}";
 
-    private static IEnumerable<string> TheirItems(string list) => Items(list).Except(Marks.Ours(Items(list)).SelectMany(Marks.Signed));
+    private static IEnumerable<string> TheirItems(string list) =>
+        Items(list).Except(RemovalMarks.Ours(Items(list)).SelectMany(RemovalMarks.Signed));
 
     private static bool IsStamp(string item) => item.TrimStart().StartsWith(StampStart, StringComparison.Ordinal);
 

@@ -59,7 +59,7 @@ internal static class InnerRoll
         AllRules.GracefulStop.Check(new RollView(roll.Last, roll.Goal, roll.Policy), SlotSet.Empty);
 
     public static RollWorld WithoutMarks(RollWorld world, Shape shape) =>
-        world with { Elasticsearch = new Unmarked(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
+        world with { Elasticsearch = new MarkHidingClient(world.Elasticsearch, shape.Goal.NamesOf(shape.Leaving)) };
 
     /// <summary>
     /// Returns the slots that get their new node roles at once, instead of one at a time. In a cluster that never formed, all do.
@@ -111,12 +111,12 @@ internal static class InnerRoll
     /// An Elasticsearch client for the rolls that run during a change of slots or node roles. It hides Quorum's own allocation filters,
     /// shutdown records and voting exclusions. A roll would mistake them for somebody else's maintenance, and halt.
     /// </summary>
-    private sealed class Unmarked(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
+    private sealed class MarkHidingClient(IElasticsearchPort port, IReadOnlyList<string> leaving) : IElasticsearchPort
     {
         public async ValueTask<ClusterSnapshot> ReadAsync(Goal goal, EcsSnapshot ecs, CancellationToken cancellation)
         {
             var cluster = await port.ReadAsync(goal, ecs, cancellation);
-            return new Marks(cluster, goal).Hidden(leaving);
+            return new RemovalMarks(cluster, goal).Hidden(leaving);
         }
 
         ValueTask<ClusterSnapshot> IElasticsearchPort.ReadSuppressionAsync(

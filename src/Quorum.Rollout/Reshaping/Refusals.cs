@@ -81,14 +81,14 @@ internal static class Refusals
 
     private static Finding LossOf(SlotRoles tier, IEnumerable<ShardView> shards)
     {
-        var name = Layout.NameOf(tier);
+        var name = RoleLayout.NameOf(tier);
         var loss = $"tier {name} would lose its last node";
         var keep = $"keep a node group with the role {name}";
 
         var first = shards.FirstOrDefault();
         if (first is null) return new("tier-last-node", $"{loss}, but new indices need a node in this tier", keep);
 
-        var problem = $"{loss}, but still holds {Size(shards.Sum(Room.BytesOf))} of {Room.Indices(shards)}";
+        var problem = $"{loss}, but still holds {Size(shards.Sum(CapacityCheck.BytesOf))} of {CapacityCheck.Indices(shards)}";
         var isNeededWhenEmpty = (tier & (SlotRoles.Content | SlotRoles.Hot)) != 0;
         if (isNeededWhenEmpty) return new("tier-vanishes", problem, keep);
 
@@ -102,13 +102,13 @@ internal static class Refusals
     /// <summary>Checks that the data fits in the final cluster, and also while each slot is drained to change its roles.</summary>
     private static IEnumerable<Finding> DataHasNoPlace(ReshapeView view)
     {
-        var found = new Room(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
+        var found = new CapacityCheck(view, view.Present, view.Declared, SlotSet.Empty).FindShortages();
 
         var layout = view.Present;
         foreach (var slot in view.InOrder(view.Changing))
         {
             if (found.Count == 0 && view.MustBeEmptied(slot))
-                found = new Room(view, layout, layout, SlotSet.Of(slot)).FindShortages();
+                found = new CapacityCheck(view, layout, layout, SlotSet.Of(slot)).FindShortages();
             layout = layout.With(slot, view.Declared[slot]);
         }
 

@@ -10,7 +10,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
 {
     private readonly HashSet<ReshapeKind> _done = [];
     private readonly LeftoverShardFiles _leftFiles = new(shape.Staying - shape.Goal.Data);
-    private readonly WorkWatch _work = new(world);
+    private readonly TransferTracker _work = new(world);
     private RollMemory _memory = new() { StartedAt = world.Clock.Now, LastActionAt = world.Clock.Now };
     private string? _bootstrapped;
     private bool _hasPassedRefusals;
@@ -39,7 +39,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
         _memory = _memory with
         {
             UnreadSince = cluster.Unread is null ? null : _memory.UnreadSince ?? now,
-            Resumed = _done.Count == 0 && !new Marks(cluster, shape.Goal).All.IsEmpty,
+            Resumed = _done.Count == 0 && !new RemovalMarks(cluster, shape.Goal).All.IsEmpty,
         };
 
         return new ReshapeView(shape, policy, now, ecs, cluster, _bootstrapped, _memory)
@@ -157,7 +157,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
                 break;
 
             case ReshapeKind.LeaveVoting:
-                yield return token => port.ExcludeFromVotingAsync(Marks.Signed(shape.Goal.Names(slots)), token);
+                yield return token => port.ExcludeFromVotingAsync(RemovalMarks.Signed(shape.Goal.Names(slots)), token);
                 break;
 
             case ReshapeKind.ClearVotingExclusions:
@@ -184,7 +184,7 @@ internal sealed class ReshapeActions(Shape shape, RollWorld world, IReshapePort 
     {
         try
         {
-            await port.PutRemoveRecordAsync(node.Id, Marks.Reason(node.Name), cancellation);
+            await port.PutRemoveRecordAsync(node.Id, RemovalMarks.Reason(node.Name), cancellation);
         }
         finally
         {

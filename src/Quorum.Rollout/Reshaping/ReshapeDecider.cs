@@ -22,7 +22,7 @@ internal static class ReshapeDecider
 
         // Start no change that cannot be finished.
         Preparation.IsRefused,
-        Tidying.MarksAreNoLongerNeeded,
+        MarkCleanup.MarksAreNoLongerNeeded,
         Departures.SlotsAreStopping,
         Departures.RecordsPauseSnapshots,
 
@@ -49,8 +49,8 @@ internal static class ReshapeDecider
     /// </summary>
     public static ReshapeDecision Wait(ReshapeView view, Finding why, TimeSpan patience, SlotSet slots = default)
     {
-        var hopeless = HopelessWait.InsteadOf(why, view.Slots);
-        if (hopeless is not null) return Wait(view, hopeless, HopelessWait.Patience(view.Policy), slots);
+        var hopeless = StuckClusterCheck.InsteadOf(why, view.Slots);
+        if (hopeless is not null) return Wait(view, hopeless, StuckClusterCheck.Patience(view.Policy), slots);
 
         var wait = new ReshapeDecision(ReshapeKind.Wait, slots) { Why = [why] };
         var memory = view.Slots.Memory;

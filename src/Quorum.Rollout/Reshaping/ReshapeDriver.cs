@@ -193,7 +193,7 @@ public sealed class ReshapeDriver(ReshapeWorld world, Policy policy)
                 var view = await _actions.ObserveAsync(CancellationToken.None);
                 if (view.Slots is not { Ecs.Unread: null, ReadTooEarly: null }) return;
 
-                var cleaning = Tidying.AfterAHalt(view, why);
+                var cleaning = MarkCleanup.AfterAHalt(view, why);
                 if (cleaning is null || !cleaning.Why.IsEmpty) return;
 
                 var holder = await _lock.FindOtherHolderAsync(now: true);

@@ -87,7 +87,7 @@ internal static class ReshapeRules
     {
         var running = slots & view.Shape.Leaving & view.Cluster.Joined;
         var theirs = view.Cluster.ShutdownRecords
-            .FirstOrDefault(record => running.Contains(record.Slot) && !Marks.IsOurs(record));
+            .FirstOrDefault(record => running.Contains(record.Slot) && !RemovalMarks.IsOurs(record));
         if (theirs is null) return null;
 
         return new(

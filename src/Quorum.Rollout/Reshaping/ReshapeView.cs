@@ -21,9 +21,9 @@ internal sealed class ReshapeView
     {
         Shape = shape;
         Slots = new RollView(new Observation(now, ecs, cluster, NoRecord, bootstrapped, memory), Goal, policy);
-        Marks = new Marks(cluster, Goal);
-        Declared = Layout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
-        Present = Layout.Of(Goal, PresentRoles);
+        Marks = new RemovalMarks(cluster, Goal);
+        Declared = RoleLayout.Of(Goal, slot => shape.Leaving.Contains(slot) ? SlotRoles.None : Goal.Slots[slot].Roles);
+        Present = RoleLayout.Of(Goal, PresentRoles);
         Changing = shape.Staying.Where(slot => Present[slot] != Declared[slot]);
         Shrinking = SlotSet.Of(IlmWork.Shrinks(cluster).Select(shrink => shrink.Slot));
     }
@@ -49,15 +49,15 @@ internal sealed class ReshapeView
     /// <summary>The state of each slot, as a roll classifies it.</summary>
     public RollView Slots { get; }
 
-    public Marks Marks { get; }
+    public RemovalMarks Marks { get; }
 
     /// <summary>
     /// The current node roles of every slot, including slots being removed. A slot that does not exist yet is listed with its configured
     /// roles.
     /// </summary>
-    public Layout Present { get; }
+    public RoleLayout Present { get; }
 
-    public Layout Declared { get; }
+    public RoleLayout Declared { get; }
 
     public Goal Goal => Shape.Goal;
 

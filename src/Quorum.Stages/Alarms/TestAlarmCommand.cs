@@ -45,7 +45,7 @@ internal sealed record TestAlarmCommand : Command
         {
             try
             {
-                var audience = await AlarmAudience.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
+                var audience = await AlarmRecipients.ReadAsync(run.Context.Aws, config, topic, run.Cancellation);
                 reached.AddRange(audience.Reached);
                 problems.AddRange(audience.Problems);
                 if (audience is { Reached: [], Problems: [] }) problems.Add($"{topic} has no confirmed subscriber");
@@ -61,7 +61,7 @@ internal sealed record TestAlarmCommand : Command
         var summary = $"the alarm {alarm} went to {Words.List(reached, none: "nobody")}";
         var conjunction = reached.Count > 0 ? "but" : "because";
         if (problems.Count > 0)
-            throw new StageException($"{summary}, {conjunction} {string.Join("; ", problems)}", AlarmAudience.Remedy);
+            throw new StageException($"{summary}, {conjunction} {string.Join("; ", problems)}", AlarmRecipients.Remedy);
 
         return StageOutcome.Changed(Name, summary, [.. warnings]);
     }

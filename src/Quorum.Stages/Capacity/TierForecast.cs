@@ -6,7 +6,7 @@ namespace Quorum.Capacity;
 /// <summary>A forecast of when a tier's disks will be full, with the recommended change.</summary>
 /// <param name="Growth">Null when the growth is not known.</param>
 /// <param name="WhyUnknown">Says why the growth is not known.</param>
-internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown = "")
+internal sealed record TierForecast(Tier Tier, DiskGrowth? Growth, string WhyUnknown = "")
 {
     private const int UrgentDays = 14, AdvisedDays = 60, Year = 365;
 
@@ -38,14 +38,14 @@ internal sealed record TierForecast(Tier Tier, Growth? Growth, string WhyUnknown
 
     public static TierForecast From(Tier tier, double[] hours)
     {
-        var count = Growth.KnownHours(hours);
+        var count = DiskGrowth.KnownHours(hours);
         var known = count == 0 ? "none" : $"only {Words.Count(count, "hour")}";
-        return new(tier, Growth.Fit(hours), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
+        return new(tier, DiskGrowth.Fit(hours), $"2 days of metrics are needed, but CloudWatch has {known} from the last week");
     }
 
     /// <param name="hasGroups">Whether the profile declares node groups.</param>
     /// <param name="price">Returns the cost of a number of additional GiB, as text.</param>
-    public TierRoom ToReport(bool hasGroups, Func<int, string> price)
+    public TierCapacity ToReport(bool hasGroups, Func<int, string> price)
     {
         var days = DaysUntil(Tier.Limit);
         var daysWithoutAZone = Tier.LimitWithoutAZone is { } limit ? DaysUntil(limit) : null;

@@ -23,7 +23,7 @@ public sealed class CertificateAuthority : IDisposable
     public static readonly TimeSpan CaValidity = TimeSpan.FromDays(5 * 365);
 
     /// <summary>Lifetime of a node's certificate. A deployment renews it in the last third at the latest.</summary>
-    public static readonly TimeSpan NodeValidity = Signing.NodeValidity;
+    public static readonly TimeSpan NodeValidity = SigningDates.NodeValidity;
 
     private const int SerialBytes = 16, ShownIdBytes = 4;
 
@@ -54,7 +54,8 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
         request.CertificateExtensions.Add(identifier);
-        return new(request.Create(name, X509SignatureGenerator.CreateForECDsa(key), now - Signing.Skew, now + CaValidity, Serial()), key);
+        return new(
+            request.Create(name, X509SignatureGenerator.CreateForECDsa(key), now - SigningDates.Skew, now + CaValidity, Serial()), key);
     }
 
     /// <param name="pem">As <see cref="ToPem"/> wrote it.</param>
@@ -126,7 +127,7 @@ public sealed class CertificateAuthority : IDisposable
         request.CertificateExtensions.Add(alternatives.Build());
         var until = now + NodeValidity < NotAfter ? now + NodeValidity : NotAfter;
         using var certificate = request.Create(
-            _certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(_key), now - Signing.Skew, until, Serial());
+            _certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(_key), now - SigningDates.Skew, until, Serial());
         return new(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 

@@ -8,7 +8,7 @@ namespace Quorum.Certificates;
 
 /// <param name="Ends">When the node's own certificate expires.</param>
 /// <param name="Https">The validity period of the team's HTTPS certificate on port 9200, or null if the node has none.</param>
-internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateLife? Https)
+internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, CertificateValidity? Https)
 {
     public DateTimeOffset? Started { get; init; }
 
@@ -19,7 +19,7 @@ internal sealed record SlotCertificates(string Slot, DateTimeOffset Ends, Certif
 /// <summary>Reports when the cluster's certificates expire and what a deployment must renew. It changes nothing.</summary>
 /// <param name="Slots">The slots that have a service.</param>
 internal sealed record CertificateDates(
-    DateTimeOffset Now, TlsState State, Signing Signed, CertificateLife Ca, IReadOnlyList<SlotCertificates> Slots)
+    DateTimeOffset Now, TlsState State, SigningDates Signed, CertificateValidity Ca, IReadOnlyList<SlotCertificates> Slots)
 {
     /// <summary>Every certificate is renewed in the last third of its validity period.</summary>
     public const int Parts = 3;
@@ -34,7 +34,7 @@ internal sealed record CertificateDates(
     /// The dates of the old node certificates while a CA rotation installs new ones, and otherwise null. A slot that is rolled back uses
     /// its old certificate again.
     /// </summary>
-    public Signing? FormerSigned { get; init; }
+    public SigningDates? FormerSigned { get; init; }
 
     public int Generation => State.Certificates;
 
@@ -49,7 +49,7 @@ internal sealed record CertificateDates(
 
     public DateTimeOffset CaDueFrom => DueFrom(Ca.Ends);
 
-    public CertificateLife? Https => Slots.Select(slot => slot.Https).OfType<CertificateLife>().MinBy(life => life.Ends);
+    public CertificateValidity? Https => Slots.Select(slot => slot.Https).OfType<CertificateValidity>().MinBy(life => life.Ends);
 
     public bool AreNodesDue => Slots.Count > 0 && NodesDueFrom <= Now;
 
@@ -87,7 +87,7 @@ internal sealed record CertificateDates(
     public static DateTimeOffset DueFrom(DateTimeOffset caExpires) => caExpires - (CertificateAuthority.CaValidity / Parts);
 
     /// <summary>Returns new content for the SSM parameter <c>tls/state</c>, with the dates of the given certificates.</summary>
-    public TlsState With(CertificateLife stored, int generation)
+    public TlsState With(CertificateValidity stored, int generation)
     {
         var isPrevious = generation == FormerGeneration;
         var starts = Slots.Where(slot => slot.HasFormerGeneration == isPrevious).Select(slot => slot.Started).ToList();

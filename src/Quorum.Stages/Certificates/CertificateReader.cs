@@ -23,13 +23,13 @@ internal sealed class CertificateReader(
 
         var state = TlsState.Parse(text, names.Path);
         var published = TrustBundle.Parse(await store.ReadAsync(names.TrustedCas, cancellation));
-        if (CertificateLife.AllOf(published.Cluster) is not [_, ..] cas) return null;
+        if (CertificateValidity.AllOf(published.Cluster) is not [_, ..] cas) return null;
 
         // Choose the CA that signs the node certificates. During a CA rotation, the list is [old CA, new CA], and the new CA takes over in
         // the second of the rotation's three rolls.
         var ca = state.Step is null or RotationStep.Trust ? cas[0] : cas[^1];
-        var signed = state.Signed ?? Signing.FromCa(ca);
-        var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? Signing.FromCa(cas[0]) : null;
+        var signed = state.Signed ?? SigningDates.FromCa(ca);
+        var previousSigned = state.Step == RotationStep.Certificates ? state.FormerSigned ?? SigningDates.FromCa(cas[0]) : null;
 
         var goal = site.Present;
         ecs ??= await AwsFailures.Explain(
@@ -50,7 +50,7 @@ internal sealed class CertificateReader(
 
         return new(clock.Now, state, signed, ca, slots) { FormerSigned = previousSigned, WhyHttpsIsUnread = whyUnread };
 
-        async Task<CertificateLife?> HttpsOrNullAsync(string revision)
+        async Task<CertificateValidity?> HttpsOrNullAsync(string revision)
         {
             try
             {
@@ -67,7 +67,7 @@ internal sealed class CertificateReader(
     /// <summary>
     /// Returns the validity period of the team's HTTPS certificate in a task definition revision, or null if it has none.
     /// </summary>
-    public async Task<CertificateLife?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
+    public async Task<CertificateValidity?> HttpsAsync(TlsState state, string revision, CancellationToken cancellation)
     {
         if (await ParameterAsync(revision, TaskSecrets.HttpsVariable, cancellation) is not { } parameter) return null;
 
@@ -76,7 +76,7 @@ internal sealed class CertificateReader(
 
         var chain = await store.ReadAsync(names.HttpsCertificate(id), cancellation);
         var root = await store.ReadAsync(names.HttpsCa(id), cancellation);
-        return chain is null ? null : CertificateLife.ShortestOf($"{chain}\n{root}");
+        return chain is null ? null : CertificateValidity.ShortestOf($"{chain}\n{root}");
     }
 
     private async Task<bool> HasPreviousGenerationAsync(TlsState state, string slot, string revision, CancellationToken cancellation)

@@ -49,15 +49,15 @@ internal sealed class CertificateRenewal(
     /// <summary>Renews the certificates in SSM that expire soon. The deployment's roll then delivers them to the nodes.</summary>
     /// <param name="clientsRestarted">True if the user confirms that all applications have loaded the renewed CA certificate. This clears
     /// the warning about the old CA certificate.</param>
-    public async Task<Renewed> RenewWhatIsDueAsync(bool clientsRestarted, CancellationToken cancellation)
+    public async Task<RenewalResult> RenewWhatIsDueAsync(bool clientsRestarted, CancellationToken cancellation)
     {
-        if (await reader.ReadAsync(cancellation) is not { } lives) return Renewed.Nothing;
+        if (await reader.ReadAsync(cancellation) is not { } lives) return RenewalResult.Nothing;
 
         if (clientsRestarted && lives.State.FormerCaEnds is not null)
             lives = await SaveAsync(lives, lives.State with { FormerCaEnds = null }, cancellation);
 
-        if (!lives.IsCaDue && !lives.AreNodesDue) return Renewed.Nothing;
-        if (!await material.HasCaKeyAsync(lives.State, cancellation)) return Renewed.Nothing with { LacksCaKey = true };
+        if (!lives.IsCaDue && !lives.AreNodesDue) return RenewalResult.Nothing;
+        if (!await material.HasCaKeyAsync(lives.State, cancellation)) return RenewalResult.Nothing with { LacksCaKey = true };
 
         List<string> done = [];
         if (lives.IsCaDue)
@@ -98,7 +98,8 @@ internal sealed class CertificateRenewal(
     public async Task<CertificateDates> RestoreAsync(CertificateDates lives, CancellationToken cancellation) =>
         await RestorePreviousAsync(await RestorePresentAsync(lives, cancellation), cancellation);
 
-    private async Task<CertificateDates> CorrectAsync(CertificateDates lives, int generation, Signing noted, CancellationToken cancellation)
+    private async Task<CertificateDates> CorrectAsync(
+        CertificateDates lives, int generation, SigningDates noted, CancellationToken cancellation)
     {
         var stored = await material.LifeAsync(generation, cancellation);
         if (stored is null || (stored.Ends - noted.Ends).Duration() < Tolerance) return lives;

@@ -85,7 +85,7 @@ public sealed class CertificateRotation(
         foreach (var slot in infra.Slots) await material.IssueAsync(next, state.Certificates + 1, slot, there, cancellation);
 
         var life = await material.LifeAsync(state.Certificates + 1, cancellation);
-        state = state with { Signed = Signing.Of(life!), FormerSigned = state.Signed, FormerCaEnds = null };
+        state = state with { Signed = SigningDates.Of(life!), FormerSigned = state.Signed, FormerCaEnds = null };
         return await SaveAsync(state with { Certificates = state.Certificates + 1, Step = RotationStep.Certificates }, cancellation);
     }
 

@@ -87,11 +87,11 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// <summary>
     /// Returns the validity period of the slot certificate that expires first, or null if the slots have no certificates.
     /// </summary>
-    internal async Task<CertificateLife?> LifeAsync(int generation, CancellationToken cancellation)
+    internal async Task<CertificateValidity?> LifeAsync(int generation, CancellationToken cancellation)
     {
         var pems = await ConcurrentReads.ReadAsync(
             infra.Slots, slot => store.ReadAsync(names.Certificate(generation, slot.Name), cancellation), cancellation);
-        return CertificateLife.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
+        return CertificateValidity.AllOf(string.Join('\n', pems)).MinBy(life => life.Ends);
     }
 
     /// <summary>Returns whether the CA's key is in SSM. The manual allows users to delete it.</summary>
@@ -99,7 +99,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
         (await SignerAsync(state, cancellation)).Pem is not null;
 
     /// <summary>Replaces each slot's certificate with a new certificate for the same key.</summary>
-    internal async Task<CertificateLife> SignAgainAsync(TlsState state, CancellationToken cancellation)
+    internal async Task<CertificateValidity> SignAgainAsync(TlsState state, CancellationToken cancellation)
     {
         await RequireCertificatesAsync(cancellation);
         using var ca = await CaAsync(state, created: [], cancellation);
@@ -112,7 +112,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             await store.WriteSecretAsync(names.Certificate(state.Certificates, slot.Name), signed, overwrite: true, cancellation);
         }
 
-        return CertificateLife.ShortestOf(signed);
+        return CertificateValidity.ShortestOf(signed);
     }
 
     /// <summary>
@@ -120,7 +120,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
     /// key may be the reason for the rotation.
     /// </summary>
     /// <returns>Null when the new CA's key is not in SSM.</returns>
-    internal async Task<CertificateLife?> ReplaceAsync(int generation, CancellationToken cancellation)
+    internal async Task<CertificateValidity?> ReplaceAsync(int generation, CancellationToken cancellation)
     {
         // A rotation moves the new CA from the "next CA" parameter to the "current CA" parameter after its second roll, so check both.
         var (name, pem) = await ReadCaAsync(prefersNext: true, cancellation);
@@ -137,7 +137,7 @@ public sealed class ClusterMaterial(SecretStore store, SecretNames names, InfraO
             await store.WriteSecretAsync(names.Certificate(generation, slot.Name), signed, overwrite: true, cancellation);
         }
 
-        return CertificateLife.ShortestOf(signed);
+        return CertificateValidity.ShortestOf(signed);
     }
 
     /// <summary>

@@ -55,7 +55,7 @@ internal sealed class HttpsChoice(SecretStore store, SecretNames names, InfraOut
         // the user's --clients-restarted, which claims that they have.
         if (wanted is not null && await TrustAsync(wanted.RootPem, cancellation)) clientsRestarted = false;
 
-        var life = wanted is null ? null : CertificateLife.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
+        var life = wanted is null ? null : CertificateValidity.ShortestOf(wanted.Identity.CertificatePem + wanted.RootPem);
         var switched = state with { Https = wanted?.Id, HttpsLife = life };
         if (wanted?.Id == state.Https)
         {

@@ -39,7 +39,7 @@ internal sealed record RenewCertificatesCommand : Command
         var present = await cluster.Certificates.ReadAsync(run.Cancellation) ?? before;
         var after = await renewal.RestoreAsync(present, run.Cancellation);
 
-        var slots = new SlotPower(run, cluster);
+        var slots = new SlotStartStop(run, cluster);
         var revisions = after.HasHttpsExpired ? await cluster.Site.WithPresentCertificatesAsync(after.State, run.Cancellation) : null;
         await slots.StopAsync(expired);
         var started = expired | await slots.StoppedAsync();

@@ -105,7 +105,7 @@ public sealed partial class ProvisionedCluster(StageContext context, InfraOutput
 
     /// <summary>Checks whether the nodes have an elected master, and how many nodes have joined the cluster.</summary>
     internal Task<(string? WhyAway, int Members)> SurveyAsync(ClusterUse use, CancellationToken cancellation) =>
-        context.Facts.ReadAsync<(string?, int)>(new(Topic.Conclusion, (this, use)), async () =>
+        context.Facts.ReadAsync<(string?, int)>(new(FactCategory.Conclusion, (this, use)), async () =>
         {
             if (!await HasFormedAsync(cancellation)) return (null, 0);
             if (await NodesAsync(cancellation) is []) return ("no slot has an instance", 0);

@@ -19,7 +19,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     {
         await context.CheckLocalCloudAsync(cancellation);
         var run = new SingleRun(context) { Display = new(progress) };
-        return await run.RunAsync(new Given(_named, confirmed), cancellation);
+        return await run.RunAsync(new CallbackCommand(_named, confirmed), cancellation);
     }
 
     public Task<StageOutcome> PreviewAsync() =>
@@ -32,7 +32,7 @@ public sealed class Destroy(StageContext context, IReadOnlyList<string> named)
     }
 
     /// <summary>A variant of the command that gets its confirmation from a callback instead of prompting the user.</summary>
-    private sealed record Given(string DeleteData, Func<DestroyPlan, bool> Confirms) : DestroyCommand(DeleteData, null)
+    private sealed record CallbackCommand(string DeleteData, Func<DestroyPlan, bool> Confirms) : DestroyCommand(DeleteData, null)
     {
         public override string Name => nameof(Destroy);
 

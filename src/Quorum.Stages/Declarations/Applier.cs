@@ -40,21 +40,21 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// Returns the record to store in the cluster settings just before Quorum changes a definition, such as a template. The record marks
     /// the change as pending, so that the next run repeats the change if this run is interrupted.
     /// </summary>
-    private static Receipt PendingReceipt(Change change)
+    private static AppliedRecord PendingReceipt(Change change)
     {
         // Record every user in users.yml as created by Quorum, even if the user existed before. Deleting the user from the file then
         // disables the login.
         var isAccount = change.Id.Kind == Kind.User;
         var isCreated = change.Verb == Verb.Create || change.Receipt is { Made: true } || isAccount;
-        return new(change.Id, isCreated, change.Receipt?.Declared ?? Receipt.Pending);
+        return new(change.Id, isCreated, change.Receipt?.Declared ?? AppliedRecord.Pending);
     }
 
-    private static Receipt? FinalReceipt(Change change, ClusterContent? applied)
+    private static AppliedRecord? FinalReceipt(Change change, ClusterContent? applied)
     {
         if (change.Wanted is null) return null;
 
         var stored = applied?.Stored.GetValueOrDefault(change.Id);
-        return PendingReceipt(change) with { Declared = change.Wanted.Hash, Stored = stored?.Hash ?? Receipt.Pending };
+        return PendingReceipt(change) with { Declared = change.Wanted.Hash, Stored = stored?.Hash ?? AppliedRecord.Pending };
     }
 
     private async Task PutAllOrNoneAsync(
@@ -184,11 +184,11 @@ internal sealed class Applier(ElasticsearchClient deploy, ElasticsearchClient su
     /// <summary>Updates the markers, stored as cluster settings, that show which definitions Quorum manages.</summary>
     /// <param name="receiptOf">Returns the new marker for a changed definition, or null to delete the marker.</param>
     private Task WriteReceiptsAsync(
-        List<Change> changes, Func<Change, Receipt?> receiptOf, CancellationToken cancellation)
+        List<Change> changes, Func<Change, AppliedRecord?> receiptOf, CancellationToken cancellation)
     {
         if (changes.Count == 0) return Task.CompletedTask;
 
-        var settings = changes.ToDictionary(change => Receipt.SettingOf(change.Id), change => receiptOf(change)?.Text);
+        var settings = changes.ToDictionary(change => AppliedRecord.SettingOf(change.Id), change => receiptOf(change)?.Text);
         return deploy.PutSettingsAsync(settings, cancellation);
     }
 

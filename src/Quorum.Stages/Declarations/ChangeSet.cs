@@ -10,7 +10,7 @@ namespace Quorum.Declarations;
 internal enum Verb { Create, Update, Adopt, Remove, Release, Keep, Skip, Disable, Enable, Leave }
 
 internal sealed record Change(
-    Verb Verb, Id Id, Definition? Wanted, Definition? Stored, Receipt? Receipt, string? Why = null)
+    Verb Verb, Id Id, Definition? Wanted, Definition? Stored, AppliedRecord? Receipt, string? Why = null)
 {
     public bool Acts => Verb is not (Verb.Keep or Verb.Skip or Verb.Leave);
 
@@ -94,7 +94,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
         { Verb: Verb.Create or Verb.Enable or Verb.Disable } => true,
 
         // Treat an interrupted change as adding the login, because the user may exist while its password or API key is still missing.
-        { Verb: Verb.Update, Receipt.Stored: Receipt.Pending } => true,
+        { Verb: Verb.Update, Receipt.Stored: AppliedRecord.Pending } => true,
         { Verb: Verb.Update } => DeclaredUsers.HasKey(change.Wanted) != DeclaredUsers.HasKey(change.Stored),
         _ => false,
     };
@@ -157,7 +157,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             return To(Verb.Enable, $"it keeps its previous password{KeyNote(wanted, "is new")}");
 
         if (receipt is null) return To(Verb.Adopt, "it was made by hand, and from now on Quorum manages it from its file in cluster/");
-        if (receipt.Stored == Receipt.Pending) return To(Verb.Update, "an earlier run was interrupted");
+        if (receipt.Stored == AppliedRecord.Pending) return To(Verb.Update, "an earlier run was interrupted");
         if (Drift.RepairReason(stored, content) is { } drift) return To(Verb.Update, drift);
         if (receipt.Stored != stored.Hash) return To(Verb.Update, "it was changed in the cluster, and is reset to match its file");
         return receipt.Declared == wanted.Hash ? null : To(Verb.Update);
@@ -191,11 +191,11 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
 
         return [.. removals, .. undecided.Select(Decide)];
 
-        Change Decide(Receipt receipt) => ForUndeclared(receipt, content, after, profiles);
+        Change Decide(AppliedRecord receipt) => ForUndeclared(receipt, content, after, profiles);
     }
 
     private static Change ForUndeclared(
-        Receipt receipt, ClusterContent content, Dictionary<Id, Definition> after, ProfileNames? profiles)
+        AppliedRecord receipt, ClusterContent content, Dictionary<Id, Definition> after, ProfileNames? profiles)
     {
         var id = receipt.Id;
         var stored = content.Stored.GetValueOrDefault(id);
@@ -253,7 +253,7 @@ internal sealed record ChangeSet(IReadOnlyList<Change> Changes, IReadOnlyList<Id
             where content.Stored.GetValueOrDefault(definition.Id) is { IsBuiltIn: true }
             where !content.Receipts.ContainsKey(definition.Id)
             select $"{definition.Place}: {definition.Id} is built in → {BuiltInNames.RemedyFor(definition.Id)}";
-        var refusals = new Objections(content, declared).Refusals;
+        var refusals = new DefinitionValidator(content, declared).Refusals;
 
         List<string> problems = [.. missing, .. builtIn, .. refusals];
         if (problems.Count > 0) throw ClusterFolder.Refused(problems);

@@ -10,7 +10,7 @@ internal sealed partial class ClusterContent
 {
     public Dictionary<Id, Definition> Stored { get; } = [];
 
-    public Dictionary<Id, Receipt> Receipts { get; } = [];
+    public Dictionary<Id, AppliedRecord> Receipts { get; } = [];
 
     /// <summary>The transient settings. Each overrides the persistent setting of the same name.</summary>
     public Dictionary<string, JsonNode?> Transient { get; } = [];
@@ -49,7 +49,7 @@ internal sealed partial class ClusterContent
     public IReadOnlyList<Definition> Applied =>
     [
         .. from receipt in Receipts.Values
-           where receipt.Declared != Receipt.NoFile
+           where receipt.Declared != AppliedRecord.NoFile
            orderby Array.IndexOf(Kind.InOrder, receipt.Id.Kind), receipt.Id.Name
            select Stored.GetValueOrDefault(receipt.Id) ?? new Definition(receipt.Id, new JsonObject()),
     ];
@@ -142,8 +142,8 @@ internal sealed partial class ClusterContent
         foreach (var (name, value) in settings["persistent"] as JsonObject ?? [])
         {
             var setting = new Definition(new(Kind.Setting, name), value!);
-            if (!name.StartsWith(Receipt.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
-            else if (Receipt.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
+            if (!name.StartsWith(AppliedRecord.Prefix, StringComparison.Ordinal)) Stored[setting.Id] = setting;
+            else if (AppliedRecord.Parse($"{setting.Body}") is { } receipt) Receipts[receipt.Id] = receipt;
         }
     }
 

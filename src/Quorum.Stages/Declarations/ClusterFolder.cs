@@ -90,7 +90,7 @@ internal static class ClusterFolder
         var body = PastedBody.Read(kind, root, file);
         if (body is null) return [];
 
-        var definition = new Review(file, number).Read(new(kind, listed.Name), body);
+        var definition = new DefinitionReview(file, number).Read(new(kind, listed.Name), body);
         return definition is null ? [] : [definition with { Profile = listed.Profile }];
     }
 

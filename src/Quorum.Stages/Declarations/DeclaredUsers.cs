@@ -20,7 +20,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
 
     public static JsonObject Body(Account account) => Body(account.Roles, account.OwnRole?.ToJson(), account.Key, account.OwnsPassword);
 
-    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, KeyChoice? key, bool ownsPassword)
+    private static JsonObject Body(IEnumerable<string> roles, JsonNode? ownRole, ApiKeySetting? key, bool ownsPassword)
     {
         var sortedRoles = roles.Distinct().Order(StringComparer.Ordinal);
         var body = new JsonObject
@@ -77,7 +77,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
             var roles = account.SelectMany(user => user.Uses).ToList();
             var ownRoleId = roles.Find(role => role.IsQuorums);
             var ownRole = ownRoleId is null ? null : content.Stored.GetValueOrDefault(ownRoleId);
-            var key = KeyChoice.In(account.First().Body["metadata"]);
+            var key = ApiKeySetting.In(account.First().Body["metadata"]);
             var ownsPassword = account.First().Body["metadata"]?[ClusterAccounts.OwnPasswordKey] is not null;
 
             var body = Body(roles.Select(role => role.Name), ownRole?.Body, key, ownsPassword);
@@ -100,7 +100,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
     {
         if (user.Id.Name is not [.. var account, '-', 'a' or 'b']) return null;
 
-        return content.Receipts.GetValueOrDefault(new(Kind.User, account)) is { Declared: not Receipt.Pending }
+        return content.Receipts.GetValueOrDefault(new(Kind.User, account)) is { Declared: not AppliedRecord.Pending }
             ? account
             : null;
     }
@@ -122,7 +122,7 @@ internal sealed class DeclaredUsers(SecretStore store, SecretNames names, Elasti
         {
             Declared = change.Receipt is not null,
             OwnsPassword = stored.Body[OwnPasswordField] is not null,
-            Key = KeyChoice.Parse(stored.Body[KeyField]?.ToString()) ?? KeyChoice.None,
+            Key = ApiKeySetting.Parse(stored.Body[KeyField]?.ToString()) ?? ApiKeySetting.None,
         };
         return change with { Verb = Verb.Update, Wanted = stored with { Account = account } };
     }

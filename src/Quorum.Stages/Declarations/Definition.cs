@@ -62,7 +62,7 @@ internal sealed record Definition(Id Id, JsonNode Body, string Place = "")
     /// <summary>The definitions that this definition requires, such as an index template's component templates.</summary>
     /// <remarks>
     /// The list is empty for an ingest pipeline, whose references may be computed or optional.
-    /// The list never contains synonym sets or snapshot policies, because <c>FitCheck</c> checks those separately.
+    /// The list never contains synonym sets or snapshot policies, because <c>CompatibilityCheck</c> checks those separately.
     /// </remarks>
     public IEnumerable<Id> Needs => Id.Kind == Kind.Pipeline || Id.Kind == Kind.Setting || Id.Kind == Kind.Ilm
         ? []

@@ -38,7 +38,7 @@ internal static class Drift
         foreach (var definition in declared.Where(each => !content.Unsupported.Contains(each.Id.Kind)))
         {
             var receipt = content.Receipts.GetValueOrDefault(definition.Id);
-            if (receipt is null || receipt.Stored == Receipt.Pending) continue;
+            if (receipt is null || receipt.Stored == AppliedRecord.Pending) continue;
 
             var stored = content.Stored.GetValueOrDefault(definition.Id);
             var why = Changed(stored, receipt, content);
@@ -48,7 +48,7 @@ internal static class Drift
         }
     }
 
-    private static string? Changed(Definition? stored, Receipt receipt, ClusterContent content)
+    private static string? Changed(Definition? stored, AppliedRecord receipt, ClusterContent content)
     {
         if (stored is null) return "it was deleted by hand";
 

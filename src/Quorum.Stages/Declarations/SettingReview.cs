@@ -24,7 +24,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         ("transient.*", new("would be lost in a restart of the cluster", "move it to persistent")),
         ($"{Allocation}.enable {Allocation}.exclude.* {Allocation}.include.* {Allocation}.require.* "
             + $"{Allocation}.awareness.* cluster.routing.rebalance.enable cluster.auto_shrink_voting_configuration "
-            + $"{Receipt.Prefix}*",
+            + $"{AppliedRecord.Prefix}*",
             new("is managed by Quorum during rolls", "delete it")),
         ($"cluster.blocks.* {Allocation}.disk.threshold_enabled", new("is for emergencies only, and cannot be declared", "delete it")),
         ("*password *secret_key *access_key *_token *.credentials *.secure_* *.Authorization",
@@ -68,9 +68,9 @@ internal sealed class SettingReview(SourceFile file, Version version)
         }
 
         if (value is null) return new("has no value", "delete it to get the default back");
-        if (!Review.IsReference(value)) return null;
+        if (!DefinitionReview.IsReference(value)) return null;
 
-        return new(Review.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
+        return new(DefinitionReview.WouldBeShown, $"keep it as a secure setting: {Advice.Docs("secrets")}");
     }
 
     /// <summary>Returns a problem if Elasticsearch is certain to reject the setting, and adds a warning if it might.</summary>
@@ -109,7 +109,7 @@ internal sealed class SettingReview(SourceFile file, Version version)
         return new("is not a dynamic setting", $"check its spelling, or {InTheImage}");
     }
 
-    private Problem? JudgeValue(string name, JsonNode value, SettingForm form)
+    private Problem? JudgeValue(string name, JsonNode value, SettingFormat form)
     {
         var expected = form.Expected(value is JsonArray ? value.ToJsonString() : $"{value}");
         if (expected is null) return null;

@@ -31,7 +31,7 @@ internal static class Steps
         var components = steps.Select(step => step[0].Id).Where(id => id.Kind == Kind.Component).ToList();
         var templates = set.Before.Values
             .Where(stored => stored.Id.Kind == Kind.Template)
-            .Where(stored => Composition.ComponentsOf(stored).Any(components.Contains))
+            .Where(stored => TemplateComposition.ComponentsOf(stored).Any(components.Contains))
             .Select(stored => (Stored: stored, Wanted: set.After.GetValueOrDefault(stored.Id)))
             .Where(template => template.Wanted is { Place.Length: > 0 })
             .ToList();
@@ -41,7 +41,7 @@ internal static class Steps
         List<Change[]> off = [];
         foreach (var (stored, wanted) in templates)
         {
-            var bridge = wanted! with { Body = Composition.Inline(wanted, components, set.After) };
+            var bridge = wanted! with { Body = TemplateComposition.Inline(wanted, components, set.After) };
             onto.Add([new(Verb.Update, stored.Id, bridge, stored, Receipt: null)]);
             off.Add([new(Verb.Update, stored.Id, wanted, bridge, Receipt: null)]);
         }

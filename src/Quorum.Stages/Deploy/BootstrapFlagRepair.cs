@@ -31,7 +31,7 @@ internal sealed class BootstrapFlagRepair(StageContext context, IProgress<StageP
             // The SSM parameter "bootstrapped" is missing. That is normal before the first deployment and after Destroy, so recreate it
             // only if the cluster has ECS services.
             var services = await context.EcsCluster.ServicesAsync(cancellation);
-            var hasSlots = services.Any(service => ForeignThings.IsOurs(service, context.Settings.ClusterName));
+            var hasSlots = services.Any(service => ForeignResources.IsOurs(service, context.Settings.ClusterName));
             if (hasSlots) await ReadBackAsync(await context.FindClusterAsync(cancellation), cancellation);
         }
         catch (Exception unread) when (unread is StageException or TransientPortException or RefusedPortException)

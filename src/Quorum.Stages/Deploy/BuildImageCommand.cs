@@ -48,7 +48,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         // Validate cluster/ in this first stage, before anything is pushed or provisioned.
         var guarded = Guarded(run, isPreview: false);
         var declarations = guarded.Declarations;
-        await AllGuards.RequireAsync(guarded, Before.Build);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Build);
 
         // If the checkout lacks commits that are already deployed, print that now, while the user can still cancel the deployment.
         if (guarded.Removals is { } removals && await removals.DescribeRevertAsync(run.Cancellation) is { } revertNotice)
@@ -59,7 +59,7 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
         var kibana = run.Image.Kibana is { } ofKibana ? await BuildAsync(run, ofKibana, check: null) : null;
 
         run.Results.Built = image with { Kibana = kibana?.Value };
-        await AllGuards.RequireAsync(guarded, Before.Announcement);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
         if (LeadsToTheCluster) outcome = await AnnounceAsync(run, image.Tag, outcome);
         return guarded.AddTo(outcome).WithKibana(kibana?.Outcome);
     }
@@ -67,8 +67,8 @@ internal sealed record BuildImageCommand(string? Confirm = null) : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var guarded = Guarded(run, isPreview: true);
-        await AllGuards.RequireAsync(guarded, Before.Build);
-        await AllGuards.RequireAsync(guarded, Before.Announcement);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Build);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Announcement);
 
         var outcome = guarded.AddTo(await PreviewAsync(run, run.Image));
         if (!LeadsToTheCluster || await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;

@@ -28,7 +28,7 @@ internal sealed record PushToEcrCommand : Command
     {
         var built = run.Results.Built ?? throw RunResults.Skipped(Advice.To("BuildImage"));
         var guarded = new GuardedRun(run);
-        await AllGuards.RequireAsync(guarded, Before.Push);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Push);
         var account = await run.Context.CheckAccountAsync(run.Progress, run.Cancellation);
 
         var (outcome, image) = await EnsureAsync(run, run.Settings, built);
@@ -41,7 +41,7 @@ internal sealed record PushToEcrCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var guarded = new GuardedRun(run) { IsPreview = true };
-        await AllGuards.RequireAsync(guarded, Before.Push);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Push);
         return guarded.AddTo(await PreviewAsync(run, run.Image));
     }
 

@@ -71,10 +71,10 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
         var held = new HeldRoll(run, cluster, declarations, removals);
 
         // Run every check that is possible before any slot is changed.
-        await held.WatchAsync(AllGuards.RequireAsync(guarded, Before.Rolling));
+        await held.WatchAsync(AllGuards.RequireAsync(guarded, GuardPoint.Rolling));
         var revertNotice = await removals.DescribeRevertAsync(run.Cancellation);
         await users.TryBeforeTheRollAsync(run.Cancellation);
-        await AllGuards.RequireAsync(guarded, Before.FirstStop);
+        await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
         await held.ApplyLoginsAsync();
 
         // Take a snapshot if this is an upgrade, then roll.
@@ -139,8 +139,8 @@ internal sealed record RollServiceCommand(string? Confirm = null) : Command
             return StageOutcome.Planned(
                 Name, $"would roll every slot whose task definition is out of date ({LocalUpCommand.NotRunning})");
 
-        await AllGuards.RequireAsync(guarded, Before.Rolling);
-        await AllGuards.RequireAsync(guarded, Before.FirstStop);
+        await AllGuards.RequireAsync(guarded, GuardPoint.Rolling);
+        await AllGuards.RequireAsync(guarded, GuardPoint.FirstStop);
 
         var (text, rolls, cluster, _) = await guarded.RollAsync();
         var declared = await guarded.DeclaredAsync();

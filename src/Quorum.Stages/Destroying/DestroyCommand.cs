@@ -141,10 +141,11 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
         await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
     }
 
-    private static async Task<RemnantReport> ListRemnantsAsync(CommandRun run, ResourceGraph stack, IReadOnlyList<string> kept, string verb)
+    private static async Task<RemainingResourceReport> ListRemnantsAsync(
+        CommandRun run, ResourceGraph stack, IReadOnlyList<string> kept, string verb)
     {
-        var remnants = await new RemnantReader(run.Context, run.Cancellation).ReadAsync(stack, kept);
-        var report = new RemnantReport(run.Settings, remnants);
+        var remnants = await new RemainingResourceReader(run.Context, run.Cancellation).ReadAsync(stack, kept);
+        var report = new RemainingResourceReport(run.Settings, remnants);
         foreach (var line in report.List(verb)) run.Output.Say(line);
         return report;
     }
@@ -152,11 +153,11 @@ internal record DestroyCommand(string? DeleteData, string? Confirm) : Command
     private static async Task NameForeignThingsAsync(CommandRun run, ResourceGraph stack)
     {
         var aws = run.Context.Aws;
-        var things = await new ForeignThings(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
+        var things = await new ForeignResources(aws.Ecs, aws.Signed, run.Settings.Infra, stack, run.Cancellation).FindAsync();
         if (things.Count > 0) run.Output.Say("Quorum did not create these resources, but they are deleted with the cluster:");
         foreach (var thing in things) run.Output.Say($"  {thing}");
 
-        await new NetworkGuests(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
+        await new ForeignWorkloads(aws.Ec2, stack).RequireNoneAsync(run.Settings.Consent, run.Cancellation);
     }
 
     /// <summary>

@@ -16,7 +16,7 @@ namespace Quorum.History;
 internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord record, bool isMainsWorkflow, Advice command) : IDisposable
 {
     private readonly PastConfigurations _past = new(context.Settings);
-    private readonly Dictionary<DeployedCommit, Gap?> _gaps = [];
+    private readonly Dictionary<DeployedCommit, Divergence?> _gaps = [];
 
     private Deployed Deployed => record.Deployed;
 
@@ -28,7 +28,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         if (GapTo(Deployed.Stack?.Commit) is not { IsOfOwnEdits: false } gap) return [];
 
         var stack = (await context.Provisioning().ReadAsync(context.Settings, cancellation)).Graph;
-        var removals = ThreeWay.Undone(
+        var removals = ThreeWayComparison.Undone(
             Removals.OfStack(stack, context.Settings.Infra),
             _past.Read(gap.Since, then => Removals.OfStack(stack, then.Settings.Infra)),
             (removal, then) => !then.Exists(each => each.Key == removal.Key));
@@ -46,18 +46,18 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
     /// <param name="cluster">The cluster to read, or null to look up the provisioned cluster.</param>
     public async Task<List<ForeignChanges>> OfDefinitionsAsync(ProvisionedCluster? cluster, CancellationToken cancellation)
     {
-        var gaps = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => GapTo(part?.Commit)).OfType<Gap>().ToList();
+        var gaps = new[] { Deployed.Logins, Deployed.Definitions }.Select(part => GapTo(part?.Commit)).OfType<Divergence>().ToList();
         if (gaps is []) return [];
 
         var removals = await new Removals(context).OfDefinitionsAsync(cluster, cancellation);
         return [.. gaps.Select(Across), .. Undone(Deployed.Definitions, then => then.Definitions)];
 
-        ForeignChanges Across(Gap gap)
+        ForeignChanges Across(Divergence gap)
         {
             var candidates = (removals ?? []).Where(removal => !gap.IsOfOwnEdits || removal.Verb == Removal.OfDisabledLogin);
             var common = _past.Read(gap.Since, then => then.Declared);
             return new(
-                gap, ThreeWay.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
+                gap, ThreeWayComparison.Undone(candidates, common, (removal, then) => removal.IsDeclaredBy!(then)))
             { IsUnread = removals is null };
         }
     }
@@ -88,7 +88,7 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
             if (GapTo(part?.Commit) is not { } gap) return true;
 
             return record.History.ManifestOf(part) is { } deployed
-                && ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf)) is [];
+                && ThreeWayComparison.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf)) is [];
         }
     }
 
@@ -110,13 +110,13 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
 
         // The checkout may overwrite a deployed value only if one of its own commits once had that value. Search the commits oldest first,
         // because the oldest usually matches.
-        var undone = ThreeWay.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
+        var undone = ThreeWayComparison.Undone(deployed, manifestOf(context.Wanted), _past.Read(gap.Since.Reverse(), manifestOf));
         return [new(gap, [.. undone.Where(change => !change.Item.IsDerived && !IsTyped(change.Item)).Select(Removal.Undoing)])];
     }
 
-    private bool IsDeliberateRevert(Gap gap)
+    private bool IsDeliberateRevert(Divergence gap)
     {
-        if (!RunStarter.IsAPersonsChoice(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
+        if (!RunTrigger.IsAPersonsChoice(Invocation.Current?.Variable ?? Environment.GetEnvironmentVariable)) return false;
         if (gap.MayBeOlder) return true;
 
         var checkout = new Checkout(context.Settings.Root);
@@ -135,12 +135,12 @@ internal sealed class ForeignChangeReader(StageContext context, DeploymentRecord
         return typed.Any(option => option.Name == $"--{InputProblem.Kebab(name)}" || $"{option.Name} {option.Value}".Contains($"{name}="));
     }
 
-    private Gap? GapTo(DeployedCommit? commit)
+    private Divergence? GapTo(DeployedCommit? commit)
     {
         if (commit is null) return null;
         if (_gaps.TryGetValue(commit, out var known)) return known;
 
-        var gap = Gap.Between(commit, context.Settings.Root, isMainsWorkflow, command);
+        var gap = Divergence.Between(commit, context.Settings.Root, isMainsWorkflow, command);
         if (gap is not null && MainBranch.Of(context.Settings).NamingAdvice is { } naming)
             gap = gap with { Remedy = Remedy.Join([naming, gap.Remedy]) };
         return _gaps[commit] = gap;

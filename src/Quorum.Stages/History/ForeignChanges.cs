@@ -3,7 +3,7 @@ namespace Quorum.History;
 /// <summary>
 /// Deployed changes to one part of the cluster that were never in this checkout's history, and that deploying the checkout would undo.
 /// </summary>
-internal sealed record ForeignChanges(Gap Gap, List<Removal> Removals)
+internal sealed record ForeignChanges(Divergence Gap, List<Removal> Removals)
 {
     public bool IsOfStack { get; init; }
 

@@ -53,7 +53,7 @@ internal sealed record NextDeployment(
         StageContext context, string tag, IReadOnlyList<PlannedNode> slots, CancellationToken cancellation)
     {
         var record = await context.Deployed.ReadRecordAsync(cancellation);
-        var next = new NextDeployment(record, context.Wanted, context.Wanted.NodesOn(slots), PartContent.OfNodes(tag, slots), null);
+        var next = new NextDeployment(record, context.Wanted, context.Wanted.NodesOn(slots), ConfigurationHash.OfNodes(tag, slots), null);
         if (record.Deployed.Rejected is null) return next;
 
         var (deployed, history) = record;

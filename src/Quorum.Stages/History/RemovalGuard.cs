@@ -35,7 +35,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     private bool IsMainsWorkflow => Main.IsCheckedOut || (IsPreview && Main.IsPreviewed);
 
     /// <summary>Decides whether the changes returned by <see cref="ReadChangesAsync"/> are allowed.</summary>
-    public RemovalJudge Judge => new(context.Settings, confirm, Command);
+    public RemovalPolicy Judge => new(context.Settings, confirm, Command);
 
     /// <summary>
     /// Checks the stack, the images and <c>cluster/</c> for unconfirmed removals. If the cluster does not respond, <c>cluster/</c> is
@@ -156,7 +156,7 @@ internal sealed class RemovalGuard(StageContext context, string? confirm)
     /// <summary>Prints the confirmed removals. Each removal is printed only once in a run.</summary>
     public void List(IEnumerable<ForeignChanges> parts)
     {
-        foreach (var line in Removal.Lines(RemovalJudge.AllOf(parts).FindAll(removal => context.ListedRemovals.Add(removal.Key))))
+        foreach (var line in Removal.Lines(RemovalPolicy.AllOf(parts).FindAll(removal => context.ListedRemovals.Add(removal.Key))))
             context.Say($"With your consent, this deployment {(IsPreview ? "would" : "will")} {line}.");
     }
 

@@ -67,7 +67,7 @@ internal sealed class Removals(StageContext context)
             Func<IReadOnlyList<Definition>, bool> Test(Change change) => files =>
             {
                 var file = files.FirstOrDefault(each => each.Id == change.Id);
-                var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not Receipt.NoFile };
+                var wasDeclared = change is { Stored.IsDisabled: false, Receipt.Declared: not AppliedRecord.NoFile };
                 if (file is null || !wasDeclared) return file is null && !wasDeclared;
 
                 return DeclaredUsers.WithKeptPermissions(file, content).Hash == change.Receipt!.Declared;
@@ -83,7 +83,7 @@ internal sealed class Removals(StageContext context)
     {
         var name = $"{change.Id}";
         var isOfAccess = change.Id.Kind == Kind.User || change.Id.Kind == Kind.Role;
-        var hasOtherFile = change.Receipt is { Stored: not Receipt.Pending } receipt && receipt.Declared != change.Wanted?.Hash;
+        var hasOtherFile = change.Receipt is { Stored: not AppliedRecord.Pending } receipt && receipt.Declared != change.Wanted?.Hash;
         Removal? removal = change.Verb switch
         {
             Verb.Disable => new("disable", name),

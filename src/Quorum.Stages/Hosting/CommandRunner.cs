@@ -23,12 +23,12 @@ internal sealed class CommandRunner : IAsyncDisposable
 {
     private readonly IReadOnlyList<Command> _plan;
     private readonly IDisplay _display;
-    private readonly WorkKeeper _record;
+    private readonly WorkRecorder _record;
     private readonly bool _ownsContext;
     private QuorumSettings? _adoptedSettings;
     private IAsyncDisposable? _hold;
     private Exception? _failure;
-    private RunStop? _stop;
+    private StopReason? _stop;
     private RunDeadline? _end;
 
     /// <param name="plan">The commands of this run, in order. Consecutive commands that need the lock share it.</param>
@@ -68,7 +68,7 @@ internal sealed class CommandRunner : IAsyncDisposable
     {
         Deployment = _plan.LastOrDefault(command => command.DeploysAs is not null)?.DeploysAs,
         IsDryRun = DryRun,
-        Stop = _stop ?? RunStop.Failed,
+        Stop = _stop ?? StopReason.Failed,
     };
 
     /// <summary>Returns everything that is wrong with the options of these commands.</summary>
@@ -144,9 +144,9 @@ internal sealed class CommandRunner : IAsyncDisposable
         catch (Exception failure)
         {
             _stop ??= StopBy(command, failure, interrupt);
-            if (_stop == RunStop.OutOfTime) Results.CanResume = _end!.HasProgressed;
+            if (_stop == StopReason.OutOfTime) Results.CanResume = _end!.HasProgressed;
 
-            await HistoryKeeper.FailAsync(command, run, failure);
+            await HistoryRecorder.FailAsync(command, run, failure);
             await _record.FailAsync(command, run, failure);
             await ReleaseLockAsync();
             Results.KeepEvidenceOf(failure);
@@ -160,22 +160,22 @@ internal sealed class CommandRunner : IAsyncDisposable
         }
     }
 
-    private RunStop StopBy(Command command, Exception failure, CancellationToken interrupt)
+    private StopReason StopBy(Command command, Exception failure, CancellationToken interrupt)
     {
-        if (interrupt.IsCancellationRequested) return RunStop.Interrupted;
-        if (failure.InnerException is OutOfTimeException) return RunStop.OutOfTime;
-        if (failure is RollLockedException || Results.Busy is not null) return RunStop.Locked;
+        if (interrupt.IsCancellationRequested) return StopReason.Interrupted;
+        if (failure.InnerException is OutOfTimeException) return StopReason.OutOfTime;
+        if (failure is RollLockedException || Results.Busy is not null) return StopReason.Locked;
 
         var isUntouched = !DryRun && Subject.IsBeforeSmokeTest(command.Name) && _record.HasChangedNothing(failure);
-        return isUntouched ? RunStop.BeforeAnyChange : RunStop.Failed;
+        return isUntouched ? StopReason.BeforeAnyChange : StopReason.Failed;
     }
 
     private async Task<StageOutcome> PreviewAsync(Command command, CommandRun run)
     {
         if (_ownsContext && command.HoldsLock) await Context.ResolveSettingsAsync(run.Cancellation);
         var outcome = await command.PreviewAsync(run);
-        if (command.HoldsLock) await AllGuards.RequireAsync(new(run) { IsPreview = true }, Before.AnyChange);
-        return await WorkKeeper.PreviewAsync(command, run, outcome);
+        if (command.HoldsLock) await AllGuards.RequireAsync(new(run) { IsPreview = true }, GuardPoint.AnyChange);
+        return await WorkRecorder.PreviewAsync(command, run, outcome);
     }
 
     private async Task<StageOutcome> CarryOutAsync(Command command, CommandRun run, CancellationToken interrupt)
@@ -185,7 +185,7 @@ internal sealed class CommandRunner : IAsyncDisposable
 
         var work = await _record.OpenAsync(command, run);
         var outcome = await RunInTimeAsync(command, run with { Work = work });
-        outcome = await new HistoryKeeper(_plan).CloseAsync(command, run, outcome);
+        outcome = await new HistoryRecorder(_plan).CloseAsync(command, run, outcome);
         outcome = await _record.CloseAsync(command, run, outcome);
 
         var next = _plan.SkipWhile(each => each.Name != command.Name).ElementAtOrDefault(1);
@@ -227,7 +227,7 @@ internal sealed class CommandRunner : IAsyncDisposable
             await ((Task)running).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             var isUnchanged = running is { IsCompletedSuccessfully: true, Result.Result: StageResult.Unchanged };
-            if (!isUnchanged && _stop == RunStop.BeforeAnyChange) _stop = RunStop.Failed;
+            if (!isUnchanged && _stop == StopReason.BeforeAnyChange) _stop = StopReason.Failed;
         }
     }
 
@@ -238,7 +238,7 @@ internal sealed class CommandRunner : IAsyncDisposable
         await command.AskAsync(run);
         _hold = await Context.Lock.HoldAsync(interrupt);
         Context.Deployed.Leave();
-        await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, Before.AnyChange);
+        await AllGuards.RequireAsync(new(run) { Cancellation = interrupt }, GuardPoint.AnyChange);
         await new BootstrapFlagRepair(Context, run.Progress).TryReadBackAsync(interrupt);
 
         // Discard the cached description of the cluster, because another run may have changed the cluster before this run took the lock.

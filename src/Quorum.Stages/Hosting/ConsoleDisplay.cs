@@ -18,7 +18,7 @@ internal sealed class ConsoleDisplay(IAnsiConsole console, IAnsiConsole screen) 
     /// <summary>Whether every progress item of every command is shown, as with <c>--verbosity verbose</c>.</summary>
     public bool ShowsEverything { get; init; }
 
-    public Keyboard Keyboard { get; init; } = Keyboard.OfThisProcess;
+    public UserPrompt Keyboard { get; init; } = UserPrompt.OfThisProcess;
 
     /// <summary>The outcomes for the report. Commands that only display information are excluded.</summary>
     public List<StageOutcome> Outcomes { get; } = [];

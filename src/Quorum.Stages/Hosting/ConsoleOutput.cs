@@ -7,7 +7,7 @@ using Spectre.Console;
 namespace Quorum.Hosting;
 
 /// <summary>Writes a command's output to a console. The live progress is cleared before each line is written.</summary>
-internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, Keyboard keyboard) : IOutput
+internal sealed class ConsoleOutput(LiveProgress progress, IAnsiConsole console, IAnsiConsole screen, UserPrompt keyboard) : IOutput
 {
     public IAnsiConsole Screen => screen;
 

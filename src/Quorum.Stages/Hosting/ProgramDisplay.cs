@@ -35,5 +35,5 @@ internal sealed class ProgramDisplay(IProgress<StageProgress>? progress = null) 
 
     public void Print(string line) => OnData(line);
 
-    public string? Ask(string question) => Keyboard.OfThisProcess.Ask(question);
+    public string? Ask(string question) => UserPrompt.OfThisProcess.Ask(question);
 }

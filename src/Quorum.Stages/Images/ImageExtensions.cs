@@ -41,13 +41,13 @@ internal static class ImageExtensions
             set => results.Keep(value);
         }
 
-        public HeldImage? Held
+        public RolledBackImage? Held
         {
-            get => results.Of<HeldImage>();
+            get => results.Of<RolledBackImage>();
             set => results.Keep(value);
         }
     }
 }
 
 /// <summary>The image that a rollback restored. While the rollback is in effect, the nodes keep it even if a new image is pushed.</summary>
-internal sealed record HeldImage(PushedImage Image, string Version);
+internal sealed record RolledBackImage(PushedImage Image, string Version);

@@ -67,7 +67,7 @@ public sealed partial record ImageSource(
         var config = new ConfigFolder(layout, review, nodes, version.Major, findings) { SettingsPath = ProfilesSettings.PathOf(settings) };
         context = config.Prepare(context, plugins, dockerfile.Environment);
 
-        var inForce = SettingInForce.Of(
+        var inForce = EffectiveSetting.Of(
             config.SettingsSource, config.Settings, dockerfile.Environment, StepReview.SettingOf);
         LoginSettings.Check(inForce, version.Major, findings);
         findings.Require();

@@ -58,13 +58,13 @@ internal static partial class StepReview
 
         var objection = PipelineSettings.Against(variable with { Name = name }, nodes);
         if (nodes.SmallestVolume is { } volume && variable.Values is [var value])
-            objection ??= WatermarkFit.Against(name, value, volume);
+            objection ??= WatermarkCheck.Against(name, value, volume);
 
-        if (objection is { Treatment: Treatment.Refused })
+        if (objection is { Treatment: SettingHandling.Refused })
             findings.Refuse(File, variable.Line, $"ENV {variable.Name} {objection.What}", objection.Remedy);
 
         // Quorum writes its security settings into elasticsearch.yml, and an environment variable would override them.
-        var replacesSecurity = objection is { Treatment: Treatment.Ignored }
+        var replacesSecurity = objection is { Treatment: SettingHandling.Ignored }
             && name.StartsWith("xpack.security.", StringComparison.Ordinal)
             && !name.EndsWith(".verification_mode", StringComparison.Ordinal)
             && variable.Values is not ["true"];

@@ -26,14 +26,14 @@ internal sealed record PreparedEngine
 internal sealed class EnginePreparation(
     QuorumSettings settings, LocalEngine engine, IProgress<StageProgress> progress, bool isDryRun)
 {
-    private readonly BaseImageSupply _images = new(settings, engine);
+    private readonly BaseImageProvider _images = new(settings, engine);
 
     /// <param name="runtime">The cluster's current or requested runtime, or <c>auto</c> if none has been chosen yet.</param>
     /// <exception cref="StageException">The nodes must be real, and their image cannot be pulled.</exception>
     public async Task<PreparedEngine> RunAsync(string runtime, CancellationToken cancellation)
     {
         var hasKibana = await GetsRealKibanaAsync(cancellation);
-        var need = new MemoryNeed(settings.Infra.Slots.Count, hasKibana);
+        var need = new MemoryRequirement(settings.Infra.Slots.Count, hasKibana);
         var isTooSmall = engine.MemoryMiB > 0 && engine.MemoryMiB < need.MiB;
         var prepared = new PreparedEngine
         {
@@ -64,12 +64,12 @@ internal sealed class EnginePreparation(
         return await _images.WhyNotPulledAsync(_images.KibanaToPull, cancellation) is null;
     }
 
-    private async Task<Pull> PullAsync(string image, CancellationToken cancellation) =>
+    private async Task<PullResult> PullAsync(string image, CancellationToken cancellation) =>
         isDryRun ? new(true, $"would pull {image}") : await _images.PullAsync(image, progress, cancellation);
 
-    private PreparedEngine WithoutImage(Pull failed, string runtime)
+    private PreparedEngine WithoutImage(PullResult failed, string runtime)
     {
-        var byHand = settings.BaseImage.StartsWith(BaseImageSupply.TestRegistry, StringComparison.Ordinal)
+        var byHand = settings.BaseImage.StartsWith(BaseImageProvider.TestRegistry, StringComparison.Ordinal)
             ? "build the test image on this machine, or unset BaseImage to use Elastic's image"
             : $"get the image: {ShellCommand.Of($"docker pull {settings.BaseImage}")}";
         if (runtime == "auto")
@@ -101,7 +101,7 @@ internal sealed class EnginePreparation(
         return prepared with { Warnings = [.. prepared.Warnings, warning] };
     }
 
-    private Remedy LowMemoryAdvice(MemoryNeed need)
+    private Remedy LowMemoryAdvice(MemoryRequirement need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
         if (smaller is null) return Remedy.Join([MoreMemory(need), RecreateAdvice(Advice.Again)]);
@@ -109,17 +109,17 @@ internal sealed class EnginePreparation(
         return RecreateAdvice(smaller.CommandFor(settings)).Then($"or, to keep the cluster's size, {MoreMemory(need)}");
     }
 
-    private string MemoryWarning(MemoryNeed need)
+    private string MemoryWarning(MemoryRequirement need)
     {
         var smaller = SmallerCluster.Find(settings, need.HasKibana, engine.MemoryMiB);
         var other = smaller is null ? "" : $", or run {smaller.CommandFor(settings)}";
         return $"{need.DescribeShortage(engine.MemoryMiB)}, so nodes may be killed: {MoreMemory(need)}{other}";
     }
 
-    private string MoreMemory(MemoryNeed need)
+    private string MoreMemory(MemoryRequirement need)
     {
         var more = $"give the Docker engine's virtual machine more than {need.Rounded} of memory";
-        var fitting = MemoryNeed.NodesIn(engine.MemoryMiB);
+        var fitting = MemoryRequirement.NodesIn(engine.MemoryMiB);
         var canShrinkGroups = settings.NodeGroups.Length > 0 && fitting >= settings.ZoneCount;
         return canShrinkGroups ? $"{more} (or reduce NodeGroups to at most {fitting} nodes)" : more;
     }

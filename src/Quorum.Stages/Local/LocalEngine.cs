@@ -10,9 +10,9 @@ namespace Quorum.Local;
 
 /// <summary>The result of an image pull.</summary>
 /// <param name="Words">One line with the pulled image and its size, or with the reason for the failure.</param>
-internal sealed record Pull(bool Succeeded, string Words)
+internal sealed record PullResult(bool Succeeded, string Words)
 {
-    public static Pull Failed(string image, string why) =>
+    public static PullResult Failed(string image, string why) =>
         new(false, $"{image} could not be pulled: {LiveProgress.Flat(why)}");
 }
 
@@ -63,7 +63,7 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
     /// <param name="digest">
     /// The digest that the tag is pinned to. The build uses this digest, even if the tag now points to another image.
     /// </param>
-    public async Task<Pull> PullAsync(
+    public async Task<PullResult> PullAsync(
         string image, string? digest, IProgress<StageProgress> progress, CancellationToken cancellation)
     {
         var colon = image.LastIndexOf(':');
@@ -73,12 +73,12 @@ internal sealed class LocalEngine(DockerEngine engine, int memoryMiB) : IDisposa
 
         progress.Report(new(image, "contacting the registry"));
         var failure = await messages.ReadAsync(SilenceLimit, PullAndNameAsync, cancellation);
-        if (messages.Error is not null) return Pull.Failed(image, messages.Error);
-        if (failure is not null) return Pull.Failed(image, MessageOf(failure));
+        if (messages.Error is not null) return PullResult.Failed(image, messages.Error);
+        if (failure is not null) return PullResult.Failed(image, MessageOf(failure));
 
         var pulled = await InspectAsync(image, cancellation);
         if (pulled is null)
-            return Pull.Failed(image, "the Docker engine reported no error, but does not have the image after the pull");
+            return PullResult.Failed(image, "the Docker engine reported no error, but does not have the image after the pull");
 
         // Use the image's size if the pull reported no downloaded bytes. This happens with Podman, and when all layers are cached.
         var bytes = messages.Bytes > 0 ? messages.Bytes : pulled.Size;

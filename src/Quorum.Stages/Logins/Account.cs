@@ -31,7 +31,7 @@ public sealed partial record Account(string Name, IReadOnlyList<string> Roles, C
     internal bool IsDisabled { get; init; }
 
     /// <summary>Whether the login has an API key. If null, an existing login keeps its setting and a new login gets no API key.</summary>
-    internal KeyChoice? Key { get; init; }
+    internal ApiKeySetting? Key { get; init; }
 
     /// <summary>
     /// True if <c>cluster/users.yml</c> allows this person to change their own password. SSM then stores only the initial password.

@@ -26,7 +26,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     public static string? AccountOf(ApiKeyInfo key) =>
         key.Username == LoginReader.Superuser ? key.Metadata?[ClusterAccounts.AccountKey]?.ToString() : null;
 
-    public static bool MayHaveKey(NativeUser user) => user.Enabled && KeyChoice.In(user.Metadata).IsWanted;
+    public static bool MayHaveKey(NativeUser user) => user.Enabled && ApiKeySetting.In(user.Metadata).IsWanted;
 
     /// <exception cref="StageException">
     /// Quorum reaches the cluster through SSM Run Command, which would keep a new API key in its command history.
@@ -227,7 +227,7 @@ internal sealed class AccountKeys(SecretStore store, SecretNames names, Elastics
     {
         var user = lack.User.Username;
         var permissions = await PermissionsAsync(lack.User, cancellation);
-        var days = KeyChoice.In(lack.User.Metadata).Days;
+        var days = ApiKeySetting.In(lack.User.Metadata).Days;
 
         var key = await superuser.CreateApiKeyAsync(user, permissions.Roles, permissions.Metadata(account), days, cancellation);
         await _published.PublishAsync(account, user, key, cancellation);

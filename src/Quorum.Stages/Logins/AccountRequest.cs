@@ -24,7 +24,7 @@ public sealed partial record AccountRequest(
     internal ApplicationRights? Permissions { get; init; }
 
     /// <summary>If null, the login keeps its current API key setting.</summary>
-    internal KeyChoice? Key { get; init; }
+    internal ApiKeySetting? Key { get; init; }
 
     /// <exception cref="InputException">Some values are invalid. The exception lists all of them.</exception>
     public static AccountRequest Read(AccountKind kind, string? name, string? action, string? indices = null) =>
@@ -92,13 +92,13 @@ public sealed partial record AccountRequest(
         return chosen;
     }
 
-    private static KeyChoice? ReadKey(string? key, string? conflict, List<InputProblem> problems)
+    private static ApiKeySetting? ReadKey(string? key, string? conflict, List<InputProblem> problems)
     {
         if (key is null) return null;
 
         // The message does not repeat an invalid value, because the user may have pasted a real API key.
-        var chosen = KeyChoice.Parse(key);
-        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {KeyChoice.Choices}"));
+        var chosen = ApiKeySetting.Parse(key);
+        if (chosen is null) problems.Add(new("LoginKey", InputProblem.Secret, $"expected {ApiKeySetting.Choices}"));
         else if (conflict is not null) problems.Add(new("LoginKey", key, conflict));
         return chosen;
     }

@@ -39,7 +39,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
                 Declared = IsDeclared(user),
                 IsDisabled = IsDisabled(user),
                 OwnsPassword = OwnsPassword(user),
-                Key = KeyChoice.In(user.Metadata),
+                Key = ApiKeySetting.In(user.Metadata),
             })
             .OrderBy(account => account.Name, StringComparer.Ordinal),
     ];
@@ -66,7 +66,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
     {
         var users = await UsersAsync(account.Name, cancellation);
         account = await WithCurrentPermissionsAsync(account, cancellation);
-        var storedKey = KeyChoice.In(users.Count > 0 ? users[0].Metadata : null);
+        var storedKey = ApiKeySetting.In(users.Count > 0 ? users[0].Metadata : null);
         account = account with { Key = account.Key ?? storedKey };
 
         var role = account.OwnRole;
@@ -94,7 +94,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
 
         bool IsAsWanted(NativeUser user) =>
             user.Roles.ToHashSet().SetEquals(account.Roles)
-            && KeyChoice.In(user.Metadata) == account.Key
+            && ApiKeySetting.In(user.Metadata) == account.Key
             && IsDeclared(user) == account.Declared
             && OwnsPassword(user) == account.OwnsPassword
             && !IsDisabled(user);
@@ -355,7 +355,7 @@ public sealed class ClusterAccounts(SecretStore store, SecretNames names, Elasti
             [AccountKey] = account.Name,
             [DeclaredKey] = account.Declared,
         };
-        if (account.Key is { IsWanted: true }) metadata[KeyChoice.Field] = $"{account.Key}";
+        if (account.Key is { IsWanted: true }) metadata[ApiKeySetting.Field] = $"{account.Key}";
         if (account.OwnsPassword) metadata[OwnPasswordKey] = true;
         return new(name, account.Roles, metadata);
     }

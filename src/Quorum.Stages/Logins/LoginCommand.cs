@@ -110,7 +110,7 @@ internal abstract record LoginCommand : Command
             : await ChangeAsync(run, accounts, name, present);
         if (Request is { Kind: AccountKind.Reader, Action: LoginAction.Create or LoginAction.Rotate })
         {
-            var reading = Handout.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
+            var reading = ConnectionGuide.CommandToRead(run.Settings, cluster.Infra, cluster.Secrets.Names.Login(name));
             run.Output.Say($"To give the login to a person without AWS permissions, read it with: {reading}");
         }
 
@@ -281,7 +281,7 @@ internal abstract record LoginCommand : Command
         address = await EmbeddedNetwork.PublishAsync(run.Settings, address, run.Cancellation);
 
         var parameters = await cluster.Secrets.Store.NamesAsync(cluster.Secrets.Names.Login(name), run.Cancellation);
-        var handout = new Handout(run.Settings, cluster.Infra, name, address, caPem)
+        var handout = new ConnectionGuide(run.Settings, cluster.Infra, name, address, caPem)
         {
             HasKey = parameters.Contains(cluster.Secrets.Names.ApiKey(name)),
             IsApplication = Request.Kind == AccountKind.Application,

@@ -37,12 +37,12 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
                 closed,
                 "it has been closed on the old cluster, so its copy cannot be compared",
                 $"open it on the old cluster and take a new snapshot; "
-                    + $"or give up moving just this index, and delete its copy on this cluster: {OpenMove.Deleting(closed)}"),
+                    + $"or give up moving just this index, and delete its copy on this cluster: {UnfinishedMove.Deleting(closed)}"),
             .. Each(
                 lastCopies,
                 "it is no longer on the old cluster or in any of its snapshots, so this cluster has the only copy",
-                $"if you no longer need the data, delete just this copy: {OpenMove.Deleting(lastCopies)}\n"
-                    + $"or keep it as an ordinary, writable index: {OpenMove.Keeping(lastCopies)}"),
+                $"if you no longer need the data, delete just this copy: {UnfinishedMove.Deleting(lastCopies)}\n"
+                    + $"or keep it as an ordinary, writable index: {UnfinishedMove.Keeping(lastCopies)}"),
             .. Disproved(),
         ];
         return [.. obstacles.DistinctBy(obstacle => obstacle.Index), .. new AliasPlan(plan, old).Obstacles];
@@ -58,7 +58,7 @@ internal sealed class LastRoundObstacles(MovePlan plan, OldState old)
     {
         var copies = plan.Indices.Except(plan.NewerThanSnapshot).Where(plan.IsRestored).Select(index => plan.Site.Indices[index]);
         return copies.Where(copy => !copy.IsClosed && (plan.Request.IsLast || old.OriginalOf(copy) is null))
-            .Select(copy => MoveProof.CompareWithOld(copy, plan.Primaries, old))
+            .Select(copy => MoveVerification.CompareWithOld(copy, plan.Primaries, old))
             .OfType<Obstacle>();
     }
 

@@ -48,14 +48,14 @@ internal sealed class MissingDefinitions(ElasticsearchClient client, ArtifactSto
     /// <summary>Checks that the definitions referenced by the index settings exist on this cluster.</summary>
     public async Task CheckAsync(IEnumerable<IndexSettings> indices)
     {
-        foreach (var users in await new IndexNeeds(client, cancellation).MissingAsync(indices))
+        foreach (var users in await new IndexDependencies(client, cancellation).MissingAsync(indices))
         {
             var id = users.Key;
             var what = $"this cluster lacks the {id}";
             if (id.Kind == Kind.Synonyms)
                 Obstacles.AddRange(users.Select(index => new Obstacle(index, what, $"{FixFor(id)}, then run {Advice.Deploy}")));
             else if (id.Kind == Kind.Ilm)
-                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}. {IndexNeeds.DangerOfAPolicy(users)}");
+                Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}. {IndexDependencies.DangerOfAPolicy(users)}");
             else
                 Warnings.Add($"{what} used by {RestoreSelection.Listed(users)}; {FixFor(id)}");
         }

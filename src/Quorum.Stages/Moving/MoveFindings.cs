@@ -26,7 +26,7 @@ internal sealed record MoveFindings(List<Obstacle> Obstacles)
         await definitions.CompareAsync(cluster!);
         await definitions.CheckAsync(originals.Select(index => index.Settings));
 
-        var fit = new NodeFit(client, cancellation);
+        var fit = new NodeCompatibility(client, cancellation);
         var unknown = await fit.UnknownSettingsAsync(originals);
         foreach (var original in originals.Where(index => !IsDefinedHere(index.Name)))
         {

@@ -47,7 +47,7 @@ internal sealed record MoveInCommand(
         try
         {
             var outcome = MoveGiveUp is not null
-                ? await new GivingUp(run, client, Request).RunAsync(Confirm)
+                ? await new MoveAbandonment(run, client, Request).RunAsync(Confirm)
                 : await WithRoundAsync(run, client, await SourceOfAsync(run), round => round.RunAsync());
 
             // ILM gets the indices after the move has lifted its write blocks, which would also lift the block of a shrink.
@@ -63,7 +63,7 @@ internal sealed record MoveInCommand(
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var client = await ClientAsync(run);
-        if (MoveGiveUp is not null) return await new GivingUp(run, client, Request).PreviewAsync();
+        if (MoveGiveUp is not null) return await new MoveAbandonment(run, client, Request).PreviewAsync();
 
         // Even a dry run needs the lock, because it temporarily registers the snapshot repository in order to read it.
         var source = await SourceOfAsync(run);

@@ -54,7 +54,7 @@ internal sealed record MoveMark(string Source, long Taken, bool HasAliases, long
 
     /// <summary>Returns how many write operations an index has had, based on the sequence numbers of its primary shards.</summary>
     /// <returns>Null when a primary shard does not respond.</returns>
-    public static long? WritesOf(IEnumerable<ShardFacts> primaries)
+    public static long? WritesOf(IEnumerable<ShardStatistics> primaries)
     {
         var lastWrites = primaries.Select(shard => shard.LastWrite).ToList();
         return lastWrites.Count == 0 || lastWrites.Contains(null) ? null : lastWrites.Sum(last => last + 1);

@@ -10,7 +10,7 @@ namespace Quorum.Moving;
 /// <param name="Source">Identifies the old cluster's snapshot repository.</param>
 /// <param name="Primaries">This cluster's primary shards.</param>
 internal sealed record MovePlan(
-    MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardFacts> Primaries)
+    MoveRequest Request, string Source, SnapshotContent Snapshot, RestoreSite Site, ILookup<string, ShardStatistics> Primaries)
 {
     /// <summary>
     /// How far a snapshot's recorded start time may lag behind the real time. Elasticsearch timestamps snapshots with a cached clock that
@@ -60,7 +60,7 @@ internal sealed record MovePlan(
         {
             if (Old is null) return [];
 
-            var forms = new IndexForms(Old.Indices.Keys, index => Old.Primaries[index].Count());
+            var forms = new IndexNameVariants(Old.Indices.Keys, index => Old.Primaries[index].Count());
             var selected = Old.Indices.Values.Where(index => Request.Selects(index.Name) && !Request.IsDuplicate(index.Name, forms));
             return [.. selected.Where(index => !index.Definition.IsClosed)];
         }
@@ -104,7 +104,7 @@ internal sealed record MovePlan(
 
     /// <summary>Returns how a copied index's settings and mappings differ from its original on the old cluster.</summary>
     /// <returns>Null if the copy or the original is not found.</returns>
-    public DefinitionGap? GapOf(string index) =>
+    public DefinitionDiff? GapOf(string index) =>
         Here.TryGetValue(index, out var copy) && Old?.OriginalOf(copy.Settings) is { } original
             ? new(copy, original) { FittingReplicas = SurplusReplicas.Fitting(Site, original.Settings) }
             : null;
@@ -127,7 +127,8 @@ internal sealed record MovePlan(
     /// therefore also have the same size in that snapshot and in the snapshot that is selected now.
     /// </remarks>
     private bool HasTheSameDocuments(string index) =>
-        MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes && MoveProof.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
+        MarkOf(index)?.Bytes == DetailOf(index).SizeInBytes
+        && MoveVerification.CompareWithOld(Site.Indices[index], Primaries, Old!) is null;
 
     /// <summary>
     /// Returns whether the old cluster's index was created after the snapshot began. The snapshot's start time is inexact, so the final

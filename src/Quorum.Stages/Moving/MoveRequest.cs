@@ -23,11 +23,13 @@ internal sealed record MoveRequest(
     {
         var problems = new List<InputProblem>();
         var needsSource = from is not null || giveUp is null;
-        if (needsSource && SourcePlace.Parse(from ?? "") is null)
-            problems.Add(new("MoveFrom", from ?? "", $"expected {SourcePlace.Expected}"));
-        if (giveUp is not (null or OpenMove.Delete or OpenMove.Keep))
+        if (needsSource && SnapshotLocation.Parse(from ?? "") is null)
+            problems.Add(new("MoveFrom", from ?? "", $"expected {SnapshotLocation.Expected}"));
+        if (giveUp is not (null or UnfinishedMove.Delete or UnfinishedMove.Keep))
             problems.Add(new(
-                "MoveGiveUp", giveUp, $"expected {OpenMove.Delete} or {OpenMove.Keep}, to choose what happens to the copied indices"));
+                "MoveGiveUp",
+                giveUp,
+                $"expected {UnfinishedMove.Delete} or {UnfinishedMove.Keep}, to choose what happens to the copied indices"));
         if (giveUp is not null && isLast) problems.Add(new("MoveLast", "true", "this option cannot be combined with --move-give-up"));
 
         var included = Patterns("MoveIndices", indices ?? "*");
@@ -70,14 +72,14 @@ internal sealed record MoveRequest(
     /// <summary>Returns whether the index is selected. Internal indices of Elasticsearch, Kibana and Quorum are never selected.</summary>
     public bool Selects(string name)
     {
-        var firstName = IndexForms.FirstName(name);
+        var firstName = IndexNameVariants.FirstName(name);
         return RestoreSelection.IsUserData(firstName) && Indices.Any(Means) && !Except.Any(Means);
 
         bool Means(string pattern) => Matches(pattern, name) || Matches(pattern, firstName);
     }
 
     /// <summary>Returns whether ILM was still building the index from another one that is moved.</summary>
-    public bool IsDuplicate(string index, IndexForms forms) => forms.SourceOf(index) is { } source && Selects(source);
+    public bool IsDuplicate(string index, IndexNameVariants forms) => forms.SourceOf(index) is { } source && Selects(source);
 
     /// <summary>
     /// Returns whether <c>--move-except</c> lists the alias by its exact name. Wildcards in that option apply only to indices.
@@ -88,7 +90,7 @@ internal sealed record MoveRequest(
     public List<string> NamesIn(SnapshotContent snapshot)
     {
         var indices = snapshot.Indices.Union(snapshot.Failures.Select(failure => failure.Index));
-        var forms = IndexForms.In(snapshot);
+        var forms = IndexNameVariants.In(snapshot);
         var names = indices.Where(index => !IsDuplicate(index, forms)).Select(index => RestoreSelection.StreamOf(index) ?? index);
         return [.. names.Distinct().Where(Selects).Order(StringComparer.Ordinal)];
     }

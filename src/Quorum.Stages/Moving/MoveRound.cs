@@ -30,7 +30,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
 
     private MovedIndices Moved => field ??= new(client, source, request, Watch, run.Cancellation);
 
-    private CatchUp CatchUp => new(client, Watch, Warn, run.Cancellation);
+    private DefinitionSync CatchUp => new(client, Watch, Warn, run.Cancellation);
 
     private string Took => Durations.Text(run.Context.Clock.Now - _began);
 
@@ -115,13 +115,13 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     /// Returns how the settings and mappings of each copied index differ from its original on the old cluster. Indices that this run has
     /// just restored are read again. For all other indices, the values from the start of the run are still valid.
     /// </summary>
-    private async Task<List<DefinitionGap>> GapsAsync(MovePlan plan)
+    private async Task<List<DefinitionDiff>> GapsAsync(MovePlan plan)
     {
         if (old is null) return [];
 
         var restored = await client.DescribeIndicesAsync(plan.Pending, run.Cancellation);
         var now = plan with { Here = restored.UnionBy(plan.Here, index => index.Key).ToDictionary() };
-        return [.. plan.Indices.Select(now.GapOf).OfType<DefinitionGap>()];
+        return [.. plan.Indices.Select(now.GapOf).OfType<DefinitionDiff>()];
     }
 
     /// <summary>Warns of problems that become visible only after the restore.</summary>
@@ -165,14 +165,14 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
     }
 
     private async Task<StageOutcome> FinishMoveAsync(
-        MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionGap> gaps)
+        MovePlan plan, List<IndexSettings> copies, ILookup<string, ShardOrigin> origins, List<DefinitionDiff> gaps)
     {
         const string incomplete =
             "The move is not complete, so the copies on the new cluster still refuse writes. These indices failed verification:";
         await RequireNoneAsync(plan, await CatchUp.MappingsAsync(gaps), incomplete);
         await AwaitReplicasAsync(plan);
 
-        var comparison = new LastComparison(client, plan, origins, run.Cancellation);
+        var comparison = new FinalComparison(client, plan, origins, run.Cancellation);
         await RequireNoneAsync(plan, await comparison.DifferencesAsync(copies, old), incomplete);
         foreach (var line in await comparison.LinesAsync()) run.Output.Say(line);
         if (old is null)
@@ -182,7 +182,7 @@ internal sealed class MoveRound(CommandRun run, ElasticsearchClient client, Rest
         // Delete indices before adding aliases, because an alias may reuse a deleted index's name. Add aliases before lifecycle policies,
         // because a policy may need an alias.
         await Moved.DeleteAsync(plan.Expired);
-        var handover = new Handover(client, plan, Warn, run.Cancellation);
+        var handover = new Cutover(client, plan, Warn, run.Cancellation);
         await handover.AddAliasesAsync();
         await handover.NotePoliciesAsync();
 

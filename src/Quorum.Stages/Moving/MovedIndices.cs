@@ -132,7 +132,7 @@ internal sealed class MovedIndices(
         var order = new RestoreOrder(names)
         {
             Aliases = request.IsLast && plan.TakesSnapshotsAliases,
-            Ignored = bringsPolicies ? NeverRestored : [.. NeverRestored, DefinitionGap.Policy],
+            Ignored = bringsPolicies ? NeverRestored : [.. NeverRestored, DefinitionDiff.Policy],
         };
         var mark = new MoveMark(source.Key, plan.Snapshot.StartTimeInMillis, order.Aliases)
         {

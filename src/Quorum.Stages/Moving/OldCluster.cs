@@ -7,7 +7,7 @@ namespace Quorum.Moving;
 /// <summary>The old cluster as it is now.</summary>
 /// <param name="Indices">The indices that the login has permission to see.</param>
 /// <param name="Primaries">The primary shards of all indices, including indices that the login may not see.</param>
-internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> Indices, ILookup<string, ShardFacts> Primaries)
+internal sealed record OldState(IReadOnlyDictionary<string, IndexDescription> Indices, ILookup<string, ShardStatistics> Primaries)
 {
     public const string Created = "index.creation_date";
 

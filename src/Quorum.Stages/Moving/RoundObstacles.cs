@@ -86,7 +86,7 @@ internal sealed class RoundObstacles(MovePlan plan)
         var live = Site.FormsByFirstName();
         return
             from index in plan.Indices.Except(Site.Names)
-            from form in live[IndexForms.FirstName(index)]
+            from form in live[IndexNameVariants.FirstName(index)]
             where plan.MarkOf(form) is null
             select new Obstacle(index, $"it already exists on this cluster as {form}", Obstacle.Delete(form));
     }
@@ -120,7 +120,8 @@ internal sealed class RoundObstacles(MovePlan plan)
     private IEnumerable<Obstacle> Unexplained()
     {
         var absent = plan.Old is null ? plan.Copies.Except(plan.Indices).ToList() : [];
-        Remedy remedy = $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {OpenMove.Deleting(absent)}";
+        Remedy remedy =
+            $"take a snapshot that includes it; or, if it was deleted on the old cluster, run {UnfinishedMove.Deleting(absent)}";
         return absent.Select(index => new Obstacle(index, "an earlier round copied it, but this snapshot lacks it", remedy));
     }
 

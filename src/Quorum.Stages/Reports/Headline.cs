@@ -64,7 +64,7 @@ internal sealed partial class Headline(RunReport report)
         if (_subject.IsDryRun) work = $"a dry run of {work}";
 
         if (_subject.Refusal is { } refusal) return $"{work} {refusal}";
-        if (_subject.Stop == RunStop.Interrupted) return $"{work} was interrupted";
+        if (_subject.Stop == StopReason.Interrupted) return $"{work} was interrupted";
         if (IsCheck(failed) && report.Smoke is { } smoke && smoke.Count(Verdict.Fail) > 0)
             return FailedChecks(smoke, failed, work);
 

@@ -60,7 +60,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
                 Facts =
             [
                 .. results.Of<DriftReport>()?.Facts ?? [],
-                .. results.Of<RoomReport>()?.Facts ?? [],
+                .. results.Of<CapacityReport>()?.Facts ?? [],
                 .. results.Of<ExpiryList>()?.Facts ?? [],
             ],
             },
@@ -70,7 +70,7 @@ internal sealed class RunReporter(QuorumSettings settings, RunResults results, R
     private IEnumerable<string> Findings()
     {
         if (results.Of<DriftReport>() is { Changes.Count: > 0 and var changes }) yield return Words.Count(changes, "manual change");
-        if (results.Of<RoomReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
+        if (results.Of<CapacityReport>()?.Tiers.Any(tier => tier.IsUrgent) == true) yield return "too little free disk space";
         if (results.Of<ExpiryList>() is { Due.Count: > 0 and var due }) yield return $"{Words.Count(due, "thing")} to renew";
     }
 }

@@ -11,7 +11,7 @@ internal sealed record RunSubject
 
     public bool IsDryRun { get; init; }
 
-    public RunStop Stop { get; init; }
+    public StopReason Stop { get; init; }
 
     /// <summary>The checkout's short commit hash for display, or null without git.</summary>
     public string? Commit { get; init; }
@@ -31,9 +31,9 @@ internal sealed record RunSubject
     /// <summary>The phrase to print instead of "failed", such as "was blocked by another run". Null for an ordinary failure.</summary>
     public string? Refusal => Stop switch
     {
-        RunStop.BeforeAnyChange => "stopped before it changed the cluster",
-        RunStop.OutOfTime => "ran out of time, and is not finished",
-        RunStop.Locked => "was blocked by another run",
+        StopReason.BeforeAnyChange => "stopped before it changed the cluster",
+        StopReason.OutOfTime => "ran out of time, and is not finished",
+        StopReason.Locked => "was blocked by another run",
         _ => null,
     };
 

@@ -21,7 +21,7 @@ public static class RunSummary
         var columns = $"{stage.Stage,-StageWidth} {stage.Result,-ResultWidth} {Durations.Text(stage.Duration),TimeWidth}  ";
         var summary = stage.Result == StageResult.Failed ? "" : LiveProgress.Flat(redaction.Apply(stage.Summary));
         console.SayWithColour((columns + summary).TrimEnd(), $"{stage.Result}", Colour(stage.Result), indent: columns.Length);
-        foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or RoomReport.Fact))
+        foreach (var (name, text) in stage.Facts.Where(fact => fact.Key is StageOutcome.Warning or CapacityReport.Fact))
             console.Say($"  {name}: {redaction.Apply(text).ReplaceLineEndings($"{Environment.NewLine}    ")}");
     }
 

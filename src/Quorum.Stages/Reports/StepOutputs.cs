@@ -20,7 +20,7 @@ internal sealed class StepOutputs(GitHubActions github, RunResults results)
             github.SetOutput("revision", string.Join(' ', roll.Slots.Select(slot => slot.Revision)));
         }
 
-        if (results.Of<RoomReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
+        if (results.Of<CapacityReport>() is { } room) github.SetOutput("room", room.ForTheIssue);
         if (results.Of<DriftReport>() is { } drift) github.SetOutput("drift", drift.ForTheIssue);
         if (results.Of<ExpiryList>() is { } endings)
         {

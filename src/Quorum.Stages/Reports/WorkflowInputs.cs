@@ -40,7 +40,7 @@ internal sealed partial class WorkflowInputs(Func<string, string?> variable, Fun
             .Where(IsOfTheWorkflow)
             .Select(part => Start(part, environment, report.Succeeded))
             .ToList();
-        if (report.Subject.Stop == RunStop.OutOfTime)
+        if (report.Subject.Stop == StopReason.OutOfTime)
             starts = [Start(new(""), environment, hasSucceeded: false).With(OnlyUnfinished(environment))];
 
         if (starts is []) return "";

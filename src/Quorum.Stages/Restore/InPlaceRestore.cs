@@ -10,7 +10,7 @@ namespace Quorum.Restore;
 /// The part of a restore that repairs existing indices with lost shards. It repairs as many indices as possible, and reports a next step
 /// for each of the others.
 /// </summary>
-internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, RepairStore store, RepairPlan plan)
+internal sealed class InPlaceRestore(RestoreSession session, RepairContext site, RepairStore store, RepairPlan plan)
 {
     private readonly List<SkippedIndex> _left = [.. plan.Left];
 
@@ -30,7 +30,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
         var run = session.Run;
         var infra = session.Cluster.Infra;
         var slots = infra.Slots.Select(slot => slot.Name).ToList();
-        var site = new RepairSite(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
+        var site = new RepairContext(session.Client, seen, run.Settings.ClusterName, slots, run.Context.Clock)
         {
             Progress = run.Progress,
             ByCommands = session.Cluster.Connections.UsesRunCommand,
@@ -110,7 +110,7 @@ internal sealed class InPlaceRestore(RestoreSession session, RepairSite site, Re
             // only in the repair's temporary index, which abandoning would delete.
             if (store.Record.Of(index.Name) is null || await repair.HasReplacedAsync(Cancellation)) throw;
 
-            _left.Add(failure is UnfaithfulCopyException
+            _left.Add(failure is LossyCopyException
                 ? await new RepairAlternatives(site).UnfaithfulAsync(index, failure.Message, Cancellation)
                 : Left(index.Name, failure));
             await AbandonAsync(index.Name);

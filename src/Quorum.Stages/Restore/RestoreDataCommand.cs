@@ -46,7 +46,7 @@ internal sealed record RestoreDataCommand(
     /// The command line that resumes this restore. It is built from the RestoreRequest, so that it is also correct for a restore that was
     /// started from C# code.
     /// </summary>
-    public override Advice Finish => TypedOptions.Of(new RestoreDataCommand(
+    public override Advice Finish => CommandOptions.Of(new RestoreDataCommand(
         Request.Snapshot,
         Joined(Request.Indices),
         Joined(Request.Features),
@@ -117,7 +117,7 @@ internal sealed record RestoreDataCommand(
             // Warn about templates and pipelines that the restored indices need but the cluster lacks. This check comes last, because the
             // previous steps may have added them.
             var indices = plans.All.SelectMany(plan => plan.Indices).Select(index => index.As).ToHashSet();
-            return outcome.Warn(await new IndexNeeds(session.Client, run.Cancellation).WarningsAsync(indices));
+            return outcome.Warn(await new IndexDependencies(session.Client, run.Cancellation).WarningsAsync(indices));
         }
     }
 
@@ -128,7 +128,7 @@ internal sealed record RestoreDataCommand(
     private void RequireRenamedAllowed(InPlaceRestore inPlace, RestorePlans? plans, Consent consent)
     {
         var replaced = inPlace.Plan.Damaged.Select(index => index.Name).Concat(plans?.Replaced.Indices ?? []);
-        var renamed = replaced.Where(index => !IsRequested(index) && IsRequested(IndexForms.FirstName(index))).ToList();
+        var renamed = replaced.Where(index => !IsRequested(index) && IsRequested(IndexNameVariants.FirstName(index))).ToList();
         if (renamed.TrueForAll(consent.AllowsThisRun)) return;
 
         throw new StageException(
@@ -315,12 +315,12 @@ internal sealed record RestoreDataCommand(
     private static async Task WarnOfAMoveAsync(RestoreSession session, List<RestoreProof> proofs)
     {
         var indices = await session.Client.IndexSettingsAsync(session.Run.Cancellation);
-        if (OpenMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
+        if (UnfinishedMove.Among(indices.IntersectBy(proofs.Select(proof => proof.Index), index => index.Name)) is not { } move) return;
 
         session.Warn($"these indices were restored read-only, because MoveIn was still migrating them when the snapshot was taken: "
             + $"{move}. A later snapshot may hold more of the migrated data. "
             + $"To abandon the migration and make the indices writable with the data that they have: "
-            + $"{OpenMove.Keeping(move.Indices)}");
+            + $"{UnfinishedMove.Keeping(move.Indices)}");
     }
 
     private static string? Joined(string[] names) => names.Length == 0 ? null : string.Join('+', names);

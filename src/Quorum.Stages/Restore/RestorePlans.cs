@@ -10,7 +10,7 @@ namespace Quorum.Restore;
 /// <summary>The plans of one restore: one for each snapshot that it reads.</summary>
 /// <param name="SnapshotsUntil">When the repository's newest snapshot ended, in milliseconds since 1970.</param>
 internal sealed record RestorePlans(
-    IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateOutlook State, long SnapshotsUntil)
+    IReadOnlyList<RestorePlan> All, SnapshotChoice Choice, StateRestoreImpact State, long SnapshotsUntil)
 {
     /// <summary>
     /// The plan that runs first and restores the feature states. There are further plans only if some indices must come from other

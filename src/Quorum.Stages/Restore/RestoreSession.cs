@@ -177,7 +177,7 @@ internal sealed class RestoreSession
     private string KeyOfFullRestore(WorkRecord work)
     {
         var request = RestoreRequest.Read(work.ValueOf("--restore-snapshot"), from: work.ValueOf("--restore-from"));
-        if (work.ValueOf("--restore-before") is { } time) request = request with { Before = PastedTime.Parse(time) };
+        if (work.ValueOf("--restore-before") is { } time) request = request with { Before = TimeParser.Parse(time) };
         return $"{ClusterUuid} {request.Key}";
     }
 

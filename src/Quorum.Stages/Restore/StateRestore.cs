@@ -15,7 +15,7 @@ namespace Quorum.Restore;
 /// <summary>Describes what is lost when a restore replaces the cluster state.</summary>
 /// <param name="Lines">The lines to print in the plan.</param>
 /// <param name="NeedsConfirm">True when the current state cannot be saved in a snapshot first.</param>
-internal sealed record StateOutlook(IReadOnlyList<string> Lines, bool NeedsConfirm);
+internal sealed record StateRestoreImpact(IReadOnlyList<string> Lines, bool NeedsConfirm);
 
 /// <summary>Restores the global state and the feature states, and keeps Quorum's logins working afterwards.</summary>
 internal sealed class StateRestore(RestoreSession session)
@@ -28,7 +28,7 @@ internal sealed class StateRestore(RestoreSession session)
 
     /// <summary>Describes what would be lost by restoring Elasticsearch's global state and feature states. Changes nothing.</summary>
     /// <exception cref="StageException">The restore could not finish, for example because shard allocation is disabled.</exception>
-    public async Task<StateOutlook> PreviewAsync(RestorePlan plan)
+    public async Task<StateRestoreImpact> PreviewAsync(RestorePlan plan)
     {
         var lines = new List<string>();
         if (plan.Site.Placeholders.Count > 0)

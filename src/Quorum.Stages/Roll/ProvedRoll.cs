@@ -104,12 +104,12 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
         // Seed the polling jitter from the clock, so that tests with a simulated clock get the same jitter every time.
         var jitter = new Random(context.Clock.Now.GetHashCode());
         var ecs = new ExpiryGuard(site.Ecs, cluster.Renewal(progress), context.Clock);
-        var store = new PointKeepingStore(site.Store, new(cluster));
+        var store = new RollbackPointStore(site.Store, new(cluster));
         return new(ecs, elasticsearch, store, context.Clock, jitter.NextDouble, history.Journal, owner)
         {
             BeforeFirstSet = async (next, cancelled) =>
             {
-                await new SlotNames(context, progress, cancelled).WriteMissingAsync();
+                await new SlotDnsRecords(context, progress, cancelled).WriteMissingAsync();
                 await ecs.FreshenAsync(cancelled);
 
                 var pull = new ImagePull(context.Aws.Ecs, context.Settings.EcsClusterName, context.Clock);
@@ -215,6 +215,6 @@ internal sealed class ProvedRoll(StageContext context, ProvisionedCluster cluste
             : halted with { Reason = $"{halted.Reason}. The cause: {problem}", WayOut = $"{problem.Remedy}" };
 
         // Blame the slot and not the new revision if the volume is damaged, because the slot would fail with any revision.
-        return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotLinks.VolumeDamaged };
+        return new(report) { IsHeldBySlot = history.IsHeldBySlot || problem?.Name == SlotPrerequisites.VolumeDamaged };
     }
 }

@@ -43,7 +43,7 @@ internal sealed class StackUpdate(StageContext context, IProgress<StageProgress>
             await context.Deployed.FinishAsync(StepKind.Volumes, cancellation);
 
             var outcome = held.Warn(result.Outcome);
-            if (await new SlotNames(context, progress, cancellation).WriteMissingAsync() is { } warning)
+            if (await new SlotDnsRecords(context, progress, cancellation).WriteMissingAsync() is { } warning)
                 outcome = outcome.Warn(warning) with { Result = StageResult.Changed };
             return result with { Outcome = outcome };
         }

@@ -24,7 +24,7 @@ internal sealed record StartSlotsCommand : Command
     public override async Task<StageOutcome> RunAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var slots = new SlotPower(run, cluster);
+        var slots = new SlotStartStop(run, cluster);
         var stopped = await slots.StoppedAsync();
         await slots.StartAsync(stopped);
 
@@ -39,7 +39,7 @@ internal sealed record StartSlotsCommand : Command
     public override async Task<StageOutcome> PreviewAsync(CommandRun run)
     {
         var cluster = await run.ClusterAsync();
-        var stopped = await new SlotPower(run, cluster).StoppedAsync();
+        var stopped = await new SlotStartStop(run, cluster).StoppedAsync();
         return stopped.IsEmpty
             ? StageOutcome.Unchanged(Name, NoneStopped)
             : StageOutcome.Planned(Name, $"would start {cluster.PresentGoal.Names(stopped)} with the deployed revision");

@@ -52,7 +52,7 @@ internal abstract record Command
     public virtual bool IsRecorded => HoldsLock;
 
     /// <summary>The command that finishes this one after an interruption. Its options must hold no secret.</summary>
-    public virtual Advice Finish => TypedOptions.Of(this);
+    public virtual Advice Finish => CommandOptions.Of(this);
 
     /// <summary>
     /// For a deployment stage, the build target that runs all stages up to and including this one, such as <c>RollService</c>. Null for

@@ -72,7 +72,7 @@ internal sealed record LostParameters(
         var ecs = context.EcsCluster;
         var services = await ecs.ServicesAsync(cancellation);
         var revisions = await ConcurrentReads.ReadAsync(
-            services.Where(service => service.Status == "ACTIVE" && ForeignThings.IsOurs(service, context.Settings.ClusterName)),
+            services.Where(service => service.Status == "ACTIVE" && ForeignResources.IsOurs(service, context.Settings.ClusterName)),
             service => ecs.DefinitionAsync(service.TaskDefinition, cancellation),
             cancellation);
         return [.. revisions.SelectMany(revision => revision?.ContainerDefinitions ?? [])];

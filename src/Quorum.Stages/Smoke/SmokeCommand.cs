@@ -118,7 +118,7 @@ internal record SmokeCommand(string Root, string? Since, bool WriteProbe) : Comm
 
         run.Results.Keep(result);
         outcome = outcome with { Next = (Remedy)Advice.ListNodes };
-        return TestsTheCheckout ? outcome : outcome.Warn(await new IndexNeeds(client, run.Cancellation).WarningsAsync());
+        return TestsTheCheckout ? outcome : outcome.Warn(await new IndexDependencies(client, run.Cancellation).WarningsAsync());
 
         async Task<SmokeExpectation> ExpectAgainAsync()
         {

@@ -79,7 +79,7 @@ internal sealed class StandaloneSmokeTest(CommandRun run, Func<ProvisionedCluste
 
     private async Task<KeyValuePair<string, string>[]> ReadRoomAndDriftAsync(ProvisionedCluster cluster)
     {
-        var room = new RoomReport(await cluster.Status.RoomAsync(run.Cancellation));
+        var room = new CapacityReport(await cluster.Status.RoomAsync(run.Cancellation));
         run.Results.Keep(room);
         var drift = await DriftReport.ReadAsync(cluster, run.Cancellation);
         run.Results.Keep(drift);

@@ -37,7 +37,7 @@ internal sealed class SourceFinder(CommandRun run, string option)
     {
         if (from == Backup) return Settings.ClusterName;
 
-        var place = SourcePlace.Parse(from);
+        var place = SnapshotLocation.Parse(from);
         var isOfOneCluster = place is { Folder: not "" } && place.Name == bucket.Name && !place.Folder.Contains('/');
         return isOfOneCluster ? place!.Folder : null;
     }

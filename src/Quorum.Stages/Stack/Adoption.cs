@@ -12,7 +12,7 @@ namespace Quorum.Stack;
 /// </summary>
 /// <param name="allows">Checks for <c>--allow forget-NAME</c>, which makes Quorum ignore a resource that may or may not have been
 /// created.</param>
-internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<string, bool> allows)
+internal sealed class Adoption(Func<GraphResource, Task<LookupResult>> find, Func<string, bool> allows)
 {
     /// <summary>Returns the value of <c>--allow</c> that makes Quorum give up looking for a resource.</summary>
     public static string Consent(GraphResource resource) => $"forget-{resource.Name}";
@@ -54,7 +54,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
     }
 
     // A denial may never be lifted, so the user must be able to decide without the lookup.
-    private async Task<Found> FindAsync(GraphResource resource)
+    private async Task<LookupResult> FindAsync(GraphResource resource)
     {
         try
         {
@@ -66,7 +66,7 @@ internal sealed class Adoption(Func<GraphResource, Task<Found>> find, Func<strin
         }
     }
 
-    private static string? DoubtAbout(Found found, List<string> strays, GraphResource? known) => strays switch
+    private static string? DoubtAbout(LookupResult found, List<string> strays, GraphResource? known) => strays switch
     {
         [] => found.Ids.Count == 0 ? found.Doubt : null,
         _ when known is not null => $"the stack has {known.Id}, and the account also has {Words.List(strays)}",

@@ -18,7 +18,7 @@ internal sealed class ClusterStack : IDisposable
     /// <summary>How many unfinished Pulumi commands are remembered in SSM. More would not fit into a standard parameter.</summary>
     private const int MostRuns = 6;
 
-    private static readonly FactKey Export = new(Topic.Stack, nameof(StackState));
+    private static readonly FactKey Export = new(FactCategory.Stack, nameof(StackState));
 
     private readonly StackAccess _access;
     private readonly IProgress<StageProgress> _progress;
@@ -94,7 +94,7 @@ internal sealed class ClusterStack : IDisposable
         var deleting = State.PendingDeletes.Where(urn => State.Graph.ByUrn(urn) is not null).ToList();
         await Engine.ConfigureAsync(AmiLock.Pinned(Settings), cancellation);
         await RefreshAsync(deleting, cancellation);
-        if (IsUnsettled || deleting.Count > 0) await settling.SettleAsync(await new Strays(this, cancellation).DecideAsync());
+        if (IsUnsettled || deleting.Count > 0) await settling.SettleAsync(await new UntrackedResources(this, cancellation).DecideAsync());
     }
 
     /// <summary>
@@ -220,7 +220,7 @@ internal sealed class ClusterStack : IDisposable
 
     private Task NoteAsync(IReadOnlyList<EngineRun> runs)
     {
-        _record = new(StackHome.Of(Settings), runs);
+        _record = new(StateLocation.Of(Settings), runs);
         return _record.WriteAsync(Clients.Ssm, Settings);
     }
 }

@@ -30,7 +30,7 @@ public sealed class DestroyStage(IClock? clock = null, HttpMessageHandler? handl
     public static async Task RequireAsync(QuorumSettings settings, DestroyPlan plan, CancellationToken cancellation)
     {
         using var stack = await ClusterStack.OpenAsync(new DestroyStage().Access, settings, writes: false, progress: null, cancellation);
-        if (!stack.State.Exists && settings.Cloud == CloudKind.Aws) throw StackWords.NoCluster(stack.State, settings);
+        if (!stack.State.Exists && settings.Cloud == CloudKind.Aws) throw StackMessages.NoCluster(stack.State, settings);
         if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
     }
 

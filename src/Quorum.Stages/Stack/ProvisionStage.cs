@@ -39,7 +39,7 @@ public sealed class ProvisionStage(
     internal PlanCheck? BeforeUpdate { get; init; }
 
     /// <summary>Checks an externally managed VPC, KMS key or AMI before the cluster first uses it. Null skips this check.</summary>
-    internal AccountFit? Fit { get; init; }
+    internal AccountCompatibility? Fit { get; init; }
 
     /// <summary>Finds the volumes that Quorum has tagged as no longer used by their slots. Null if EC2 is not queried.</summary>
     internal ReplacedVolumes? Replaced { get; init; }
@@ -68,7 +68,7 @@ public sealed class ProvisionStage(
 
         var outputs = OutputsReader.Read(stack.State.Graph.Outputs);
         var local = await LocalReportAsync(settings, cancellation);
-        var outcome = StackWords.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
+        var outcome = StackMessages.Of(plan, outputs, settings.Profile, local, stack.Log.Adopted);
         string[] warnings = [.. plan.Warnings, .. await ForeignRulesAsync(stack, cancellation)];
         outcome = outcome.With([.. stack.Log.Planned]).Warn(warnings);
         return new(outcome, local?.Locate(outputs) ?? outputs, plan.Changes);
@@ -106,7 +106,7 @@ public sealed class ProvisionStage(
 
         if (BeforeUpdate is not null) await BeforeUpdate(plan.Steps, cancellation);
         stack.Log.ReportPlan(plan, "will");
-        progress.Report(new(settings.Profile, "updating", Detail: StackWords.Describe(plan)));
+        progress.Report(new(settings.Profile, "updating", Detail: StackMessages.Describe(plan)));
         try
         {
             var refresh = settings.Provision.Refresh && preview.MayRefresh;
@@ -115,7 +115,7 @@ public sealed class ProvisionStage(
         }
         catch (StackException failure)
         {
-            if (!await new Strays(stack, cancellation).AdoptAfterAsync(failure)) throw;
+            if (!await new UntrackedResources(stack, cancellation).AdoptAfterAsync(failure)) throw;
 
             await UpdateAsync(stack, settings, progress, cancellation);
         }
@@ -174,7 +174,7 @@ public sealed class ProvisionStage(
     {
         using var stack = await ClusterStack.OpenAsync(Access, settings, writes: false, progress, cancellation);
         var readsAccount = settings.Provision.Refresh;
-        var strays = readsAccount ? await new Strays(stack, cancellation).DecideAsync() : [];
+        var strays = readsAccount ? await new UntrackedResources(stack, cancellation).DecideAsync() : [];
         strays.AddRange(Ownership.UnsettledIn(stack.State, settings.ClusterName));
         foreach (var stray in strays)
             stack.Log.Report(stray.Name, "would be adopted", $"imported into the stack, if {stray.Id} exists and belongs to this cluster");
@@ -204,7 +204,7 @@ public sealed class ProvisionStage(
     public async Task<InfraOutputs> ReadOutputsAsync(QuorumSettings settings, CancellationToken cancellation)
     {
         var stack = await ReadAsync(settings, cancellation);
-        var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackWords.NoCluster(stack, settings);
+        var outputs = StackSlots.ClusterOf(stack.Graph) ?? throw StackMessages.NoCluster(stack, settings);
         if (await LocalReportAsync(settings, cancellation) is not { } local) return outputs;
 
         outputs = local.Locate(outputs);

@@ -15,7 +15,8 @@ internal static class StackExtensions
         /// The checker that verifies that the cluster can work with a VPC, KMS key or AMI that the user supplies. A local cluster has no
         /// such checker, so the property is then null.
         /// </summary>
-        public AccountFit? Fit => context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
+        public AccountCompatibility? Fit =>
+            context.Settings.Cloud == CloudKind.Aws ? new(context.Settings, context.Aws.Ec2, context.Aws.Kms) : null;
 
         public StackClients StackClients() => Quorum.Stack.StackClients.Of(context.Aws) with
         {

@@ -16,7 +16,7 @@ internal sealed class WrongStackException(string message, Remedy remedy) : Stage
 /// <summary>Refuses to use another cluster's stack, or to create a second stack for an existing cluster.</summary>
 internal sealed class StackGuard(QuorumSettings settings, StackClients clients)
 {
-    private readonly StackPlace _place = new(settings);
+    private readonly StackIdentity _place = new(settings);
 
     public async Task RequireAsync(StackState state, CancellationToken cancellation)
     {

@@ -17,7 +17,7 @@ namespace Quorum.Stack;
 /// <param name="Home">The location of the state. Null if the cluster has no stack, or was deployed only by Quorum releases that did not
 /// record the location.</param>
 /// <param name="Runs">The Pulumi commands that have started since the last successful command.</param>
-internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Runs)
+internal sealed record StackRecord(StateLocation? Home, IReadOnlyList<EngineRun> Runs)
 {
     public static StackRecord None { get; } = new(null, []);
 
@@ -45,18 +45,18 @@ internal sealed record StackRecord(StackHome? Home, IReadOnlyList<EngineRun> Run
 
 /// <summary>The location of a stack's state.</summary>
 /// <param name="Backend">The backend URL without credentials or query. Empty if <c>pulumi login</c> selects the backend.</param>
-internal sealed record StackHome(string Stack, string Backend)
+internal sealed record StateLocation(string Stack, string Backend)
 {
-    public static StackHome Of(QuorumSettings settings) => Of(settings.Profile, settings.Infra.StateBackend);
+    public static StateLocation Of(QuorumSettings settings) => Of(settings.Profile, settings.Infra.StateBackend);
 
-    public static StackHome Of(string stack, string stateBackend)
+    public static StateLocation Of(string stack, string stateBackend)
     {
         var backend = stateBackend.Split('?')[0].TrimEnd('/');
         if (backend.Split("://", 2) is [var scheme, var rest]) backend = $"{scheme}://{rest.Split('@')[^1]}";
         return new(stack, backend);
     }
 
-    public bool MayBe(StackHome other) => Stack == other.Stack && (Backend == other.Backend || Backend == "" || other.Backend == "");
+    public bool MayBe(StateLocation other) => Stack == other.Stack && (Backend == other.Backend || Backend == "" || other.Backend == "");
 
     public override string ToString() => $"stack {Stack} in {(Backend == "" ? "the backend of `pulumi login`" : Backend)}";
 }

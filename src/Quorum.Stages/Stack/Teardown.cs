@@ -43,7 +43,7 @@ internal sealed class Teardown(ClusterStack stack, IReadOnlyCollection<string> n
         var plan = DestroyPlan.Of(Graph, [.. named.Where(name => !IsDeletedAlready(name))]);
         if (plan.Kept.Count > 0) stack.Engine.RequirePartialDestroy();
         RequirePermissions(Settings, Graph, plan);
-        await new Strays(stack, cancellation).DecideAsync();
+        await new UntrackedResources(stack, cancellation).DecideAsync();
         return plan;
     }
 

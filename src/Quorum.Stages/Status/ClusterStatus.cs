@@ -54,7 +54,7 @@ public sealed record ClusterStatus(
 
     /// <summary>How long the disks of each tier last. Only <c>Status</c> reads it, and not beside a problem.</summary>
     [JsonInclude]
-    internal IReadOnlyList<TierRoom> Room { get; init; } = [];
+    internal IReadOnlyList<TierCapacity> Room { get; init; } = [];
 
     /// <summary>All that ends, with the first at the top. Only <c>Status</c> reads it.</summary>
     [JsonInclude]
@@ -66,7 +66,7 @@ public sealed record ClusterStatus(
 
     /// <summary>The move whose last round has not run. Only <c>Status</c> reads it, and not in a red cluster.</summary>
     [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    internal OpenMove? Move { get; init; }
+    internal UnfinishedMove? Move { get; init; }
 
     /// <summary>What restores have left behind in ILM. Only <c>Status</c> reads it, and not in a red cluster.</summary>
     internal IReadOnlyList<Problem> IlmProblems { get; init; } = [];

@@ -28,7 +28,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <param name="holdsLock">True if the caller itself is making the change that is in progress.</param>
     /// <param name="room">Reads the disk forecast. Pass null for no forecast.</param>
     public async Task<ClusterStatus> ReadAsync(
-        CancellationToken cancellation, bool holdsLock = false, RoomReader? room = null)
+        CancellationToken cancellation, bool holdsLock = false, CapacityReader? room = null)
     {
         var alarms = AlarmsAsync(cancellation);
         var reading = TasksOrWhyNotAsync(cancellation);
@@ -111,7 +111,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
     /// <summary>
     /// Forecasts when the disks of each tier will be full. The list is empty if the nodes do not respond.
     /// </summary>
-    public async Task<IReadOnlyList<TierRoom>> RoomAsync(CancellationToken cancellation)
+    public async Task<IReadOnlyList<TierCapacity>> RoomAsync(CancellationToken cancellation)
     {
         try
         {
@@ -119,7 +119,7 @@ internal sealed class ClusterStatusReader(StageContext context, ProvisionedClust
             var stats = client.StatsAsync(cancellation);
             var settings = client.EffectiveSettingsAsync(cancellation);
 
-            var reader = new RoomReader(context.Settings, context.Clock, cluster.Infra);
+            var reader = new CapacityReader(context.Settings, context.Clock, cluster.Infra);
             return await reader.ReadAsync(await stats, await settings, cancellation);
         }
         catch (ElasticsearchException)

@@ -83,7 +83,7 @@ internal sealed class ExpiryReader(ProvisionedCluster cluster)
 
         var topic = AlarmTopic.Arn(_context.Settings.Infra);
         var subscribers = await TopicSubscribers.ReadAsync(_context.Aws, topic, cancellation);
-        return new AlarmAudience(addresses.Split(','), subscribers).Expiries;
+        return new AlarmRecipients(addresses.Split(','), subscribers).Expiries;
     }
 
     /// <summary>Returns the end-of-support date of the oldest Elasticsearch version that is deployed on any slot.</summary>

@@ -6,7 +6,7 @@ namespace Quorum.Status;
 /// The broken link in the chain that a slot's task depends on: Auto Scaling group, instance, volume, boot script and ECS agent.
 /// <c>Coming</c> means that nothing is broken, and the instance is still starting.
 /// </summary>
-internal enum Link { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
+internal enum FailedPrerequisite { Group, Instance, NoVolume, SeveralVolumes, HeldVolume, BadVolume, Boot, Agent, Coming }
 
 /// <param name="Holder">The instance that the volume is attached to, or null.</param>
 /// <param name="IsHolderRunning">False if that instance is shutting down.</param>
@@ -51,19 +51,20 @@ internal sealed record SlotMachine
     /// <summary>True if the instance has registered with ECS, even if its agent is disconnected now.</summary>
     public bool IsRegistered { get; init; }
 
-    public Link FirstBroken => this switch
+    public FailedPrerequisite FirstBroken => this switch
     {
-        { Missing.IsRefused: false, AlsoLacksVolume: true } => Link.NoVolume,
-        { Missing: not null } => Link.Group,
-        { IsImpaired: true } => Link.Instance,
-        { Volumes: [] } => Link.NoVolume,
-        { Volumes: [{ IsImpaired: true }] } => Link.BadVolume,
-        { IsRegistered: true, BootFailure: null } => Link.Agent,
-        { Volumes: [_, _, ..] } => Link.SeveralVolumes,
+        { Missing.IsRefused: false, AlsoLacksVolume: true } => FailedPrerequisite.NoVolume,
+        { Missing: not null } => FailedPrerequisite.Group,
+        { IsImpaired: true } => FailedPrerequisite.Instance,
+        { Volumes: [] } => FailedPrerequisite.NoVolume,
+        { Volumes: [{ IsImpaired: true }] } => FailedPrerequisite.BadVolume,
+        { IsRegistered: true, BootFailure: null } => FailedPrerequisite.Agent,
+        { Volumes: [_, _, ..] } => FailedPrerequisite.SeveralVolumes,
         { Volumes: [{ Holder: { } holder } volume] } when holder != Instance =>
-            volume.IsHolderRunning || Age > BootTime ? Link.HeldVolume : Link.Coming,
-        _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => Link.BadVolume,
-        _ when BootFailure is { } why && !AboutVolumes.Any(words => why.Contains(words, StringComparison.Ordinal)) => Link.Boot,
-        _ => Age > BootTime && Volumes[0].Age > BootTime ? Link.Agent : Link.Coming,
+            volume.IsHolderRunning || Age > BootTime ? FailedPrerequisite.HeldVolume : FailedPrerequisite.Coming,
+        _ when BootFailure?.Contains($"{Volumes[0].Id} does not mount", StringComparison.Ordinal) == true => FailedPrerequisite.BadVolume,
+        _ when BootFailure is { } why && !AboutVolumes.Any(words => why.Contains(words, StringComparison.Ordinal)) =>
+            FailedPrerequisite.Boot,
+        _ => Age > BootTime && Volumes[0].Age > BootTime ? FailedPrerequisite.Agent : FailedPrerequisite.Coming,
     };
 }

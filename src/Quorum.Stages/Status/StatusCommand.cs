@@ -131,7 +131,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
             var client = await cluster.ClientAsync(ClusterUse.Smoke, cancellation);
             var indices = await client.IndexSettingsAsync(cancellation);
             var warnings = await new LifecycleWarnings(client, cancellation).ReadAsync(indices);
-            return status with { Move = OpenMove.Among(indices), IlmProblems = warnings };
+            return status with { Move = UnfinishedMove.Among(indices), IlmProblems = warnings };
         }
         catch (ElasticsearchException unread)
         {
@@ -149,7 +149,7 @@ internal sealed record StatusCommand(bool Watch, bool Json) : View
     private async Task ShowClusterAsync(CommandRun run)
     {
         var cluster = await run.DeployedClusterAsync();
-        var room = new RoomReader(run.Settings, run.Context.Clock, cluster.Infra);
+        var room = new CapacityReader(run.Settings, run.Context.Clock, cluster.Infra);
 
         if (Json)
         {

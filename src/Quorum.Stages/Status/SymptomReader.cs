@@ -82,16 +82,16 @@ internal sealed class SymptomReader(StageContext context, ProvisionedCluster clu
     }
 
     /// <summary>Reads a slot's log to find out why its node does not join. An unreadable log is treated as empty.</summary>
-    public static async Task<JoinTrouble> TroubleAsync(
+    public static async Task<JoinFailure> TroubleAsync(
         StageContext context, InfraOutputs infra, string slot, SlotService service, CancellationToken cancellation)
     {
-        if (service.Task is not { Phase: TaskPhase.Running } task) return JoinTrouble.Read([]);
+        if (service.Task is not { Phase: TaskPhase.Running } task) return JoinFailure.Read([]);
 
         var logs = new SlotLogs(context.Aws.Logs, infra.LogGroup, context.Clock);
         var stream = $"{slot}/{TaskDefinitionSpec.ContainerName}/{task.Arn.Split('/')[^1]}";
         var lines = await AwsFailures.OrElse<IReadOnlyList<string>>(
             _ => [], () => logs.TailAsync(stream, cancellation));
-        return JoinTrouble.Read(lines);
+        return JoinFailure.Read(lines);
     }
 
     private async Task<(string What, Remedy WayOut)?> ExpiredAsync(EcsSnapshot ecs, CancellationToken cancellation)

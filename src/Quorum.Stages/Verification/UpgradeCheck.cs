@@ -43,7 +43,7 @@ public sealed class UpgradeCheck(StageContext context)
         try
         {
             var client = await cluster.ClientAsync(use, cancellation);
-            var question = new FactKey(Topic.Conclusion, (typeof(UpgradeObstacles), use));
+            var question = new FactKey(FactCategory.Conclusion, (typeof(UpgradeObstacles), use));
             var found = context.Facts.ReadAsync(question, () => UpgradeObstacles.ReadAsync(client, major, cancellation), cancellation);
             return new(context.Settings, major, await found);
         }

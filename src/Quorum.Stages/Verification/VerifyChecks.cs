@@ -176,7 +176,7 @@ public static class VerifyChecks
                 + $"artifacts/{BackupCheck.BucketPolicyFile} to the bucket policy ({Advice.Docs("backups")})",
             facts => facts.BackupBucket.Judge(Pass)),
         new("alarm-mails", Cluster,
-            AlarmAudience.Remedy.ToString(),
+            AlarmRecipients.Remedy.ToString(),
             facts => facts.AlarmMails.Judge(mails => Of(mails.Problems, $"alarms go to {Words.List(mails.Reached)}"))),
     ];
 

@@ -37,7 +37,7 @@ internal sealed record VerifyCommand : Command
 
         var running = await context.DeployedImages.VersionsAsync(run.Cancellation);
         var client = running.Count == 0 ? null : await ConnectAsync(cluster, run.Cancellation);
-        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
+        using var downloads = new HttpClient(HttpTransport.Through(CaBundle.Handler()));
         var reader = new VerifyReader(context.Aws, context.Settings, cluster.Infra, downloads, context.Clock);
         var facts = await reader.ReadAsync(running, client, writes, run.Cancellation);
         var stack = await context.Provisioning().ReadAsync(context.Settings, run.Cancellation);
@@ -48,7 +48,7 @@ internal sealed record VerifyCommand : Command
         if (client is not null)
         {
             var accounts = new ClusterAccounts(cluster.Secrets.Store, cluster.Secrets.Names, client);
-            outcome = await WideLogins.AddToAsync(outcome, accounts, run.Cancellation);
+            outcome = await OverprivilegedLogins.AddToAsync(outcome, accounts, run.Cancellation);
         }
 
         run.Results.Keep(result);

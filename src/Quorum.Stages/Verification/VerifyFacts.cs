@@ -56,7 +56,7 @@ public sealed record VerifyFacts
 
     internal Reading<string> BackupBucket { get; init; } = NotAsked;
 
-    internal Reading<AlarmAudience> AlarmMails { get; init; } = NotAsked;
+    internal Reading<AlarmRecipients> AlarmMails { get; init; } = NotAsked;
 
     internal Reading<ForeignRules> ForeignRules { get; init; } = NotAsked;
 }

@@ -143,11 +143,11 @@ internal sealed class VerifyReader(AwsClients aws, QuorumSettings settings, Infr
         }
     }
 
-    private async Task<Reading<AlarmAudience>> AlarmMailsAsync(CancellationToken cancellation)
+    private async Task<Reading<AlarmRecipients>> AlarmMailsAsync(CancellationToken cancellation)
     {
         var config = settings.Infra;
         if (config.AlarmEmails.Count > 0)
-            return await AlarmAudience.ReadAsync(aws, config, AlarmTopic.Arn(config), cancellation);
+            return await AlarmRecipients.ReadAsync(aws, config, AlarmTopic.Arn(config), cancellation);
 
         return config.AlarmTopicArn.Length > 0
             ? new Skipped("alarms go to your own SNS topic; test it with the TestAlarm target")

@@ -10,7 +10,7 @@ namespace Build.Tests.BadInput;
 public sealed class BadInputTests
 {
     /// <summary>The values of .nuke/parameters.json itself, so that the table is about what people really have.</summary>
-    private static readonly BuildInput Good = Given.Read("");
+    private static readonly BuildInput Good = TestInput.Read("");
 
     /// <summary>parameter | value | a part of what is said to be right</summary>
     public static TheoryData<string, string, string> Parameters => new()
@@ -82,25 +82,25 @@ public sealed class BadInputTests
     [MemberData(nameof(Arguments))]
     public void Argument_Wrong_IsNamedWithWhatIsRight(string line, string named, string right)
     {
-        var problem = Assert.Single(Given.Read(line).Problems);
+        var problem = Assert.Single(TestInput.Read(line).Problems);
         Said(problem, problem.Parameter, named, right);
     }
 
     [Fact]
     public void Arguments_ThatAreRight_PassWithoutAWord() => Assert.Empty(
-        Given.Read("Deploy Smoke --zone-count 3 --LocalPort -1 --profile prod --skip --forget --no-logo --verbosity Quiet").Problems);
+        TestInput.Read("Deploy Smoke --zone-count 3 --LocalPort -1 --profile prod --skip --forget --no-logo --verbosity Quiet").Problems);
 
     [Fact]
     public void ParametersFiles_OfTheRepository_HaveNoWrongKeyAndTheLastProfileWins()
     {
-        var input = Given.Read("--profile staging prod");
+        var input = TestInput.Read("--profile staging prod");
         Assert.Empty(input.Problems);
         Assert.Equal(".nuke/parameters.prod.json", Assert.Single(input.Of("ClusterName")).Place.Name);
     }
 
     [Fact]
     public void Settings_ThatAreRead_AreAllParametersOfTheBuild() => SettingsReader.Read(
-        "/repository", "local", name => Good.Text(Assert.Single(Given.Build.Parameters, parameter => parameter.Name == name).Name));
+        "/repository", "local", name => Good.Text(Assert.Single(TestInput.Build.Parameters, parameter => parameter.Name == name).Name));
 
     private static void Said(InputProblem problem, string parameter, string value, string right)
     {

@@ -58,7 +58,7 @@ public sealed class CompanyOptionTests
     [Fact]
     public void Json_WithAnyTextAmongOtherPairs_IsReadAsWrittenAndAnyCutOfItIsRefusedCleanly()
     {
-        var usual = GivenSettings.Read(Given.Read(""));
+        var usual = GivenSettings.Read(TestInput.Read(""));
         var random = new Random(71);
         for (var round = 0; round < 500; round++)
         {
@@ -79,5 +79,5 @@ public sealed class CompanyOptionTests
     private static string Tags(string key, string value) =>
         $"\"tags\": {JsonSerializer.Serialize(new Dictionary<string, string> { [key] = value })}";
 
-    private static BuildInput InAFile(string members) => Given.Read("", "", $$"""{ "InfraOptions": { {{members}} } }""");
+    private static BuildInput InAFile(string members) => TestInput.Read("", "", $$"""{ "InfraOptions": { {{members}} } }""");
 }

@@ -28,7 +28,7 @@ public sealed class InputPropertyTests
     {
         var spelling = Gen.Select(Gen.Int[0, 2], Padding, Padding, Gen.Int);
         var intents = Gen.Select(
-            Gen.OneOf(Given.Build.Targets.ToArray()),
+            Gen.OneOf(TestInput.Build.Targets.ToArray()),
             Gen.OneOf(("1", true), ("Yes", true), ("on", true), ("true", true), ("0", false), ("OFF", false)),
             Gen.Int[10, 9999],
             Gen.OneOf("+", ",", ", ", " "),
@@ -43,7 +43,7 @@ public sealed class InputPropertyTests
                 .Select(each => (each.Order, Words: $"--{InputProblem.Kebab(each.Name)} {each.Text.Trim(' ')}".Split(' ')))
                 .Append((Order: spellings[3].Item4, Words: [target]));
 
-            var input = Given.Read(
+            var input = TestInput.Read(
                 [.. arguments.OrderBy(each => each.Order).SelectMany(each => each.Words)],
                 string.Join('|', written[1].Select(each => $"{each.Name.ToUpperInvariant()}={each.Text}")),
                 JsonSerializer.Serialize(written[2].ToDictionary(each => each.Name, each => each.Text)));
@@ -61,7 +61,7 @@ public sealed class InputPropertyTests
         var taken = 0;
         Assert.All(Draw(Word.Array[1, 5]), words =>
         {
-            var input = Given.Read(words);
+            var input = TestInput.Read(words);
             Assert.All(input.Problems, problem =>
             {
                 Assert.Equal(InputPlace.CommandLine, problem.Place);
@@ -70,7 +70,7 @@ public sealed class InputPropertyTests
             });
             if (input.Problems.Count > 0) return;
             taken++;
-            var named = Given.Build.Targets.Intersect(words, StringComparer.OrdinalIgnoreCase).ToHashSet();
+            var named = TestInput.Build.Targets.Intersect(words, StringComparer.OrdinalIgnoreCase).ToHashSet();
             Assert.Subset(named, input.Targets.ToHashSet());
             Assert.Equal(named.Count == 0, input.Targets.Count == 0);
             Assert.Equal(words.Any(word => word.Contains("dry", StringComparison.OrdinalIgnoreCase)), input.IsOn("DryRun"));
@@ -87,12 +87,12 @@ public sealed class InputPropertyTests
             Gen.Int[0, whole.Length - 2], Gen.Int[0, 2], Noise, (at, cut, put) => whole.Remove(at, cut).Insert(at, put));
         Assert.All(Draw(damaged.Where(text => !text.Contains("//", StringComparison.Ordinal))), text =>
         {
-            var input = Given.Read("", "", text);
+            var input = TestInput.Read("", "", text);
             var problems = input.Problems.Count > 0 ? input.Problems : GivenSettings.AllProblems(input);
             Assert.True(problems.Count > 0 || input.IsOn("DryRun"));
             Assert.All(problems, problem =>
             {
-                Assert.Equal(Given.FileName, problem.Place?.Name);
+                Assert.Equal(TestInput.FileName, problem.Place?.Name);
                 Assert.InRange(problem.Place!.Line ?? 0, 1, text.Split('\n').Length);
             });
         });
@@ -103,7 +103,7 @@ public sealed class InputPropertyTests
     {
         var texts = Gen.OneOf<string>(Noise, Gen.OneOf("clientCidrs=", "kmsKey=", "own", ", ", ";"))
             .Array[1, 6].Select(all => string.Concat(all));
-        var usual = GivenSettings.Read(Given.Read(""));
+        var usual = GivenSettings.Read(TestInput.Read(""));
         Assert.All(Draw(texts), text =>
         {
             var read = usual;

@@ -15,11 +15,15 @@ public sealed class InputReaderTests
     [InlineData("false False 0 no off", false)]
     public void Switch_InAnySpellingAndSource_IsParsedCorrectly(string spellings, bool on)
     {
-        var switches = Given.Build.Parameters.Where(each => each.Kind == ParameterKind.Switch).Select(each => each.Name).ToList();
+        var switches = TestInput.Build.Parameters.Where(each => each.Kind == ParameterKind.Switch).Select(each => each.Name).ToList();
         Assert.Superset(new HashSet<string> { "DryRun", "Forget", "EcsAlone", "WriteProbe", "Plan" }, switches.ToHashSet());
         foreach (var (name, word) in switches.SelectMany(name => spellings.Split(' ').Select(word => (name, word))))
             Assert.All(
-                [Given.Read($"--{name} {word}"), Given.Read("", $"{name}={word}"), Given.Read("", "", $$"""{ "{{name}}": "{{word}}" }""")],
+                [
+                    TestInput.Read($"--{name} {word}"),
+                    TestInput.Read("", $"{name}={word}"),
+                    TestInput.Read("", "", $$"""{ "{{name}}": "{{word}}" }"""),
+                ],
                 input => Assert.Equal((0, on), (input.Problems.Count, input.IsOn(name))));
     }
 
@@ -28,7 +32,7 @@ public sealed class InputReaderTests
     [InlineData("Status", "NUKE_PROFILE=local")]
     public void Profile_Local_IsTheDefaultAndNeedsNoFile(string line, string variables)
     {
-        var input = Given.Read(line, variables);
+        var input = TestInput.Read(line, variables);
         Assert.Empty(input.Problems);
         Assert.Equal(("local", "quorum-local"), (input.Profile, input.Text("ClusterName")));
     }
@@ -49,7 +53,7 @@ public sealed class InputReaderTests
     [InlineData("", "TARGET=x86_64-linux-gnu|HOST=desk|SKIP=flake8,mypy|ROOT=/nowhere|VERBOSITY=3|PLAN=pro|JSON={}|PARTITION=aws", "")]
     public void Targets_InAnyPosition_AreRecognized(string line, string variables, string targets)
     {
-        var input = Given.Read(line, variables);
+        var input = TestInput.Read(line, variables);
         Assert.Empty(input.Problems);
         Assert.Equal(targets, string.Join(' ', input.Targets));
     }
@@ -75,7 +79,7 @@ public sealed class InputReaderTests
     [InlineData("", "HOST=Terminal", null, "Host", "Terminal")]
     public void Value_AsPeopleWriteIt_IsTaken(string line, string variables, string? file, string name, string value)
     {
-        var input = Given.Read(line, variables, file);
+        var input = TestInput.Read(line, variables, file);
         Assert.Empty(GivenSettings.AllProblems(input));
         Assert.Equal(value, input.Text(name));
     }
@@ -92,7 +96,7 @@ public sealed class InputReaderTests
         """{ "InfraOptions": { "clientCidrs": "10.7.0.0/16, 10.8.0.0/16" } }""")]
     public void InfraOptions_InAnyForm_AreAllTaken(string line, string variables, string? file)
     {
-        var input = Given.Read(line, $"{variables}|CLOUD=aws|DEPLOY_ACCOUNT=123456789012", file);
+        var input = TestInput.Read(line, $"{variables}|CLOUD=aws|DEPLOY_ACCOUNT=123456789012", file);
         Assert.Empty(input.Problems);
         var infra = GivenSettings.Read(input).Infra;
         Assert.Equal(("one", "10.7.0.0/16,10.8.0.0/16"), (infra.NatGateways, string.Join(',', infra.ClientCidrs)));
@@ -124,7 +128,8 @@ public sealed class InputReaderTests
         "Plan --elasticsearch-version 8.19.026", "ElasticsearchVersion = 8.19.026: expected major.minor.patch without leading zeros")]
     [InlineData("Plan --repository-name 123456789012.dkr.ecr.eu-west-1.amazonaws.com/es", "without the registry's address")]
     [InlineData("Plan --infra-options stateBackend=s3://my state", "InfraOptions = state: expected key=value")]
-    public void CommandLine_Wrong_IsRefusedWithValueAndPlace(string line, string said) => Refused(Given.Read(line), said, "command line");
+    public void CommandLine_Wrong_IsRefusedWithValueAndPlace(string line, string said) =>
+        Refused(TestInput.Read(line), said, "command line");
 
     [Theory]
     [InlineData("DRY_RUN=ture", "DryRun = ture: expected true or false")]
@@ -134,7 +139,7 @@ public sealed class InputReaderTests
     [InlineData("PROFILE=prdo", "Profile = prdo: no such profile")]
     [InlineData("VOLUME_SIZE=1\u00a0000", "VolumeSize = 1<U+00A0>000: expected a whole number")]
     public void Variable_Wrong_IsRefusedWithValueAndName(string variables, string said) =>
-        Refused(Given.Read("", variables), said, $"environment variable {variables.Split('=')[0]}");
+        Refused(TestInput.Read("", variables), said, $"environment variable {variables.Split('=')[0]}");
 
     [Theory]
     [InlineData("\"VolumeSize\": \"300\"", "JSON key = VolumeSize: already set on line 2;")]
@@ -155,7 +160,7 @@ public sealed class InputReaderTests
     [InlineData("\"Root\": \"..\"", "has no effect in a file; use --root")]
     [InlineData("} { \"DryRun\": true", "(unreadable)")]
     public void File_WithAWrongLine_IsRefusedWithFileAndLine(string third, string said) =>
-        Refused(Given.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{third}\r\n}}"), said, $"{Given.FileName}, line 3");
+        Refused(TestInput.Read("", "", $"{{\r\n\"VolumeSize\": \"200\",\r\n{third}\r\n}}"), said, $"{TestInput.FileName}, line 3");
 
     [Fact]
     public void File_PastTheLimit_IsRefusedUnread()
@@ -163,13 +168,13 @@ public sealed class InputReaderTests
         using var root = new TemporaryFolder();
         root.Write(".nuke/parameters.json", "{}".PadRight(Limits.ParameterFileKiB * 1024 + 1));
         var sources = InputSources.OfThisProcess() with { Arguments = ["--root", root.Path], Variables = new Dictionary<string, string>() };
-        Assert.Equal("the file is larger than 256 KiB", Assert.Single(InputReader.Read(Given.Build, sources).Problems).Right);
+        Assert.Equal("the file is larger than 256 KiB", Assert.Single(InputReader.Read(TestInput.Build, sources).Problems).Right);
     }
 
     [Fact]
     public void Problems_OfAllSources_AreReportedTogether() => Assert.Equal(
         ["Argument", "DryRun", "ZoneCount"],
-        GivenSettings.AllProblems(Given.Read("Deploi", "DRY_RUN=2", """{ "ZoneCount": 2 }""")).Select(problem => problem.Parameter));
+        GivenSettings.AllProblems(TestInput.Read("Deploi", "DRY_RUN=2", """{ "ZoneCount": 2 }""")).Select(problem => problem.Parameter));
 
     [Theory]
     [InlineData("Plan", """{ "clusterName": "quorum-local", "checks": [] }""")]

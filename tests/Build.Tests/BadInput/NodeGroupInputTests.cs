@@ -13,12 +13,12 @@ public sealed class NodeGroupInputTests
 
     [Fact]
     public void Examples_OfThePage_AreAccepted() =>
-        Assert.Equal([12, 9], Examples.Select(file => GivenSettings.Read(Given.Read("", "", file)).Infra.Slots.Count));
+        Assert.Equal([12, 9], Examples.Select(file => GivenSettings.Read(TestInput.Read("", "", file)).Infra.Slots.Count));
 
     [Fact]
     public void Groups_WithSeveralMistakes_AreRefusedTogetherWithTheirPlace()
     {
-        var problems = GivenSettings.AllProblems(Given.Read("--elasticsearch-version 7.11.2", "", """
+        var problems = GivenSettings.AllProblems(TestInput.Read("--elasticsearch-version 7.11.2", "", """
             {
               "NodeGroups": {
                 // Comments and trailing commas are fine here too.
@@ -35,7 +35,7 @@ public sealed class NodeGroupInputTests
                 "(no node in the tier data_content)", "frozen.Roles=data_frozen",
             ],
             problems.Select(problem => problem.Value));
-        Assert.All(problems, problem => Assert.Equal(new(Given.FileName, 2), problem.Place));
+        Assert.All(problems, problem => Assert.Equal(new(TestInput.FileName, 2), problem.Place));
     }
 
     [Theory]
@@ -46,12 +46,12 @@ public sealed class NodeGroupInputTests
         "--cloud aws --deploy-account 123456789012",
         "linux/arm64, because the image must run on every node group, and the instance type m7g.large of group 'master'")]
     public void CommandLine_ThatDoesNotFitTheGroups_IsRefused(string line, string said) =>
-        Assert.Contains(said, Assert.Single(GivenSettings.AllProblems(Given.Read(line, "", Examples[0]))).Right);
+        Assert.Contains(said, Assert.Single(GivenSettings.AllProblems(TestInput.Read(line, "", Examples[0]))).Right);
 
     [Fact]
     public void CommandLine_WithGroups_ReplacesThoseOfTheFile()
     {
-        var input = Given.Read("""--node-groups {"data":{}} Plan --slots-per-zone 1""", "", Examples[0]);
+        var input = TestInput.Read("""--node-groups {"data":{}} Plan --slots-per-zone 1""", "", Examples[0]);
         Assert.Equal(["es-a1", "es-b1", "es-c1"], GivenSettings.Read(input).Infra.Slots.Select(slot => slot.Name));
     }
 }

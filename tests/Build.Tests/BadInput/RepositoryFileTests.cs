@@ -78,5 +78,5 @@ public sealed class RepositoryFileTests : IDisposable
 
     public void Dispose() => _root.Dispose();
 
-    private QuorumSettings Settings(string line = "") => GivenSettings.Read(Given.Read(line) with { Root = _root.Path });
+    private QuorumSettings Settings(string line = "") => GivenSettings.Read(TestInput.Read(line) with { Root = _root.Path });
 }

@@ -36,7 +36,7 @@ public sealed class WithoutEffectTests
     [Fact]
     public void Values_OfThisTest_AreAllThatShapeASlot()
     {
-        var config = GivenSettings.Read(Given.Read("", "", Short)).Infra;
+        var config = GivenSettings.Read(TestInput.Read("", "", Short)).Infra;
         var texts = Values.Values.SelectMany(values => values).Append("false").ToList();
 
         var shaping = InfraConfigKeys.All
@@ -77,17 +77,17 @@ public sealed class WithoutEffectTests
     {
         const string groups = """ "NodeGroups": { "data": { "VolumeSize": 50 } } """;
 
-        var told = Assert.Single(ReportedProblems(Given.Read("", "", $"{{ {groups} }}")));
+        var told = Assert.Single(ReportedProblems(TestInput.Read("", "", $"{{ {groups} }}")));
 
         Assert.Equal(".nuke/parameters.json", told.Place!.Name);
-        Assert.EndsWith($"write \"VolumeSize\": null in {Given.FileName}", told.Right);
-        Assert.Empty(ReportedProblems(Given.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
+        Assert.EndsWith($"write \"VolumeSize\": null in {TestInput.FileName}", told.Right);
+        Assert.Empty(ReportedProblems(TestInput.Read("", "", $"{{ {groups}, \"VolumeSize\": null }}")));
     }
 
     [Fact]
     public void Value_ThatAGroupTakes_CannotBeLeftOut() => Assert.Contains(
         "must be set",
-        Assert.Single(ReportedProblems(Given.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
+        Assert.Single(ReportedProblems(TestInput.Read("", "", """{ "NodeGroups": { "data": {} }, "VolumeSize": null }"""))).Right);
 
     [Fact]
     public void DedicatedMasters_WithNodeGroups_IsReported() => Assert.Equal(
@@ -133,9 +133,9 @@ public sealed class WithoutEffectTests
         var text = isOption ? $"{name}={value}" : value;
         var file = $$"""{ "NodeGroups": {{groups}} }""";
 
-        yield return (Given.FileName, InFile(groups, name, value));
-        yield return (variable, Given.Read("", $"{variable}={text}", file));
-        yield return (InputPlace.CommandLine.Name, Given.Read($"--{option} {text}", "", file));
+        yield return (TestInput.FileName, InFile(groups, name, value));
+        yield return (variable, TestInput.Read("", $"{variable}={text}", file));
+        yield return (InputPlace.CommandLine.Name, TestInput.Read($"--{option} {text}", "", file));
     }
 
     private static BuildInput InFile(string groups, string name, string value)
@@ -143,7 +143,7 @@ public sealed class WithoutEffectTests
         var file = new JsonObject { ["NodeGroups"] = JsonNode.Parse(groups) };
         if (char.IsLower(name[0])) file["InfraOptions"] = new JsonObject { [name] = value };
         else file[name] = value;
-        return Given.Read("", "", file.ToJsonString());
+        return TestInput.Read("", "", file.ToJsonString());
     }
 
     private static List<InputProblem> ReportedProblems(BuildInput input)

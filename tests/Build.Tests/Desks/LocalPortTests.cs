@@ -33,7 +33,7 @@ public sealed class LocalPortTests
     [Fact]
     public async Task Port_ThatIsTakenWhileTheEmbeddedAwsStarts_IsReplacedByTheNextFreePort()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var chosen = lab.Settings.LocalPort;
         using var other = new TcpListener(IPAddress.Loopback, chosen);
         using var context = new Quorum.Pipeline.StageContext(lab.Settings, SystemClock.Instance);
@@ -49,7 +49,7 @@ public sealed class LocalPortTests
     [Fact]
     public async Task ProcessIdAndPort_ThatAnotherProgramHasNow_AreNotTakenForTheEmbeddedAws()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await using var other = new LoopbackServer(context => LoopbackServer.EndAsync(context, "hello"u8.ToArray()));
         var file = Path.Combine(Directory.CreateDirectory(lab.Copy.LocalFolder).FullName, "pid");
         File.WriteAllText(file, $"{Environment.ProcessId}\n{other.Port}\n");

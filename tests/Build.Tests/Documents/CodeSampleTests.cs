@@ -23,7 +23,7 @@ public sealed partial class CodeSampleTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task SingleStages_AsTheCompleteBuild_RollsACluster()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         build.CompileBuild(Assert.Single(SamplesOf(new Page(SingleStages))));
 
@@ -37,7 +37,7 @@ public sealed partial class CodeSampleTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task ResourceAndTransformation_InTheProgramOfInfra_AreInThePlan()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         var sample = string.Concat(SamplesOf(new Page(Resource, Transformation)));
         var program = File.ReadAllText(lab.At("infra/Program.cs"));
@@ -53,7 +53,7 @@ public sealed partial class CodeSampleTests
     public async Task Command_WithItsTarget_RunsOnACluster()
     {
         const string friend = "Quorum.Workshop";
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = new CompiledBuild(lab.Copy);
         var samples = SamplesOf(new Page(Command));
         var component = $$"""

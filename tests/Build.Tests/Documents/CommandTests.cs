@@ -21,7 +21,7 @@ public sealed class CommandTests
                 command.Text.Replace("[", "", StringComparison.Ordinal).Replace("]", "", StringComparison.Ordinal));
             // The pages have people make these profiles, much like prod.
             arguments = [.. arguments.Select(word => word is "restored" or "second" ? "prod" : word)];
-            var input = Given.Read([.. arguments.TakeWhile(word => word != "|")], "DEPLOY_ACCOUNT=123456789012");
+            var input = TestInput.Read([.. arguments.TakeWhile(word => word != "|")], "DEPLOY_ACCOUNT=123456789012");
             Assert.Empty(input.Problems);
             if (Page.Given(arguments, "Profile") is not { } profile) return;
             var settings = SettingsReader.Read(input.Root, input.Profile, input.Text);

@@ -15,7 +15,7 @@ public sealed class DryRunTests(Ward ward)
     [
         "Bench", "Connect", "Docs", "Rehearse", "Test", "TestContainers", "Verify", "New", "Pack", "TestFormat", "Update",
         "TestScenarios", "TestScheduled",
-        .. new TargetCommands(Given.Read("")).Of(BuildSchema.Targets).OfType<View>().Select(view => view.Name),
+        .. new TargetCommands(TestInput.Read("")).Of(BuildSchema.Targets).OfType<View>().Select(view => view.Name),
     ];
 
     /// <summary>These ask the base image's registry.</summary>

@@ -35,7 +35,7 @@ public sealed class FrontPageTests
     [Fact]
     public void Profile_OfTheReadme_IsAClusterOnAws()
     {
-        var input = Given.Read("", "", _files[".nuke/parameters.prod.json"]);
+        var input = TestInput.Read("", "", _files[".nuke/parameters.prod.json"]);
 
         var settings = SettingsReader.Read(input.Root, "prod", input.Text);
 

@@ -29,14 +29,14 @@ public sealed partial class PrintedCommandTests
     {
         var run = new Invocation(profile, typed.Split(' '), Setting.Options);
         var commands = Sources.SelectMany(source => Mention().Matches(source.Code)).Select(Read)
-            .Where(advice => advice.Needs(Carry.Address))
+            .Where(advice => advice.Needs(OptionPropagation.Address))
             .Select(advice => Page.Arguments(run.Write(advice)))
             .ToList();
 
         Assert.True(commands.Count > 100, $"only {commands.Count} commands were found");
         Assert.All(commands, arguments =>
         {
-            var input = Given.Read(arguments);
+            var input = TestInput.Read(arguments);
             Assert.Empty(input.Problems);
             Assert.NotEmpty(input.Targets);
             // A recommended command must apply to the same cluster, unless it specifies another profile.
@@ -78,7 +78,7 @@ public sealed partial class PrintedCommandTests
     {
         var run = new Invocation("local", ["Deploy", "--deploy-region", "xx-north-9", "--new-region", "xx-north-9"], Setting.Options);
 
-        var settings = Quorum.Pipeline.GivenSettings.Read(Given.Read(Page.Arguments(run.Write(Advice.Status))));
+        var settings = Quorum.Pipeline.GivenSettings.Read(TestInput.Read(Page.Arguments(run.Write(Advice.Status))));
 
         Assert.Equal("xx-north-9", settings.Region);
     }

@@ -8,7 +8,7 @@ namespace Build.Tests.Documents;
 /// <summary>Tests the JSON schema that editors use to underline errors in a parameters file.</summary>
 public sealed class SchemaTests
 {
-    private static readonly JsonSchema Schema = JsonSchema.FromText(GivenSettings.Schema(Given.Build));
+    private static readonly JsonSchema Schema = JsonSchema.FromText(GivenSettings.Schema(TestInput.Build));
 
     [Theory]
     [InlineData(true, """{ "$schema": "./build.schema.json", "SlotsPerZone": 30, "VolumeSize": "300 ", "LocalPort": 4600.0 }""")]
@@ -38,7 +38,8 @@ public sealed class SchemaTests
     [InlineData(false, """{ "InfraOptions": { "volumeIops": 100 } }""")]
     [InlineData(false, """{ "InfraOptions": { "volumeSize": 100 } }""")]
     public void Schema_OnAFile_AgreesWithTheReader(bool right, string file) => Assert.Equal(
-        (right, right), (GivenSettings.AllProblems(Given.Read("", "", file)).Count == 0, Schema.Evaluate(JsonElement.Parse(file)).IsValid));
+        (right, right),
+        (GivenSettings.AllProblems(TestInput.Read("", "", file)).Count == 0, Schema.Evaluate(JsonElement.Parse(file)).IsValid));
 
     [Theory]
     [InlineData("local")]

@@ -55,7 +55,7 @@ public sealed class TemplatePriceTests
     private static async Task<ResourceGraph> GraphAsync(string profile)
     {
         var file = Template.Files(ProcessRun.Repository, new("packed/from", "abc"))[$".nuke/parameters.{profile}.json"];
-        var input = Given.Read("", "DEPLOY_ACCOUNT=123456789012", file.Replace("{{name}}", "search", StringComparison.Ordinal));
+        var input = TestInput.Read("", "DEPLOY_ACCOUNT=123456789012", file.Replace("{{name}}", "search", StringComparison.Ordinal));
         return ResourceGraph.Parse(await GraphExport.ExportAsync(SettingsReader.Read(input.Root, profile, input.Text).Infra, profile));
     }
 }

@@ -103,7 +103,7 @@ public sealed class OwnNamesTests
 
     private static async Task<ProcessResult> RunAsync(string ownCode, params string[] arguments)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = await ReleasedStateTests.OpenAsync(lab, FirstPackages, "settled.tgz", ownCode);
         return await build.TryAsync(arguments);
     }

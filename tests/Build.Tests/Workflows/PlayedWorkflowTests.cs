@@ -39,7 +39,7 @@ public sealed class PlayedWorkflowTests : IAsyncLifetime
                 $"{profile}'s ImagePlatform is not the one of {job.Runner}: with a RUN in the Dockerfile, its image cannot be built there (deploy.yml, runner)");
     }
 
-    private static bool Fits(string runner, string profile) => Given.Read($"--profile {profile}").Items("ImagePlatform")
+    private static bool Fits(string runner, string profile) => TestInput.Read($"--profile {profile}").Items("ImagePlatform")
         .Contains(runner.EndsWith("-arm", StringComparison.Ordinal) ? "linux/arm64" : "linux/amd64");
 
     [Theory]

@@ -36,7 +36,7 @@ public sealed class ReleasedStateTests
     [MemberData(nameof(Releases))]
     public async Task Deploy_OnTheStateOfARelease_FinishesGreenWithEveryDocument(string release)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), LabMode.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
         var began = DateTime.UtcNow;
 
@@ -62,7 +62,7 @@ public sealed class ReleasedStateTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Deploy_OnAReleaseWhoseCertificatesAreDue_RenewsThemUnderItsCa(string release)
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), LabMode.Process);
         var build = await OpenAsync(lab, release, "settled.tgz");
         await build.RunAsync("LocalUp");
         using var application = await lab.HttpAsync();
@@ -83,7 +83,7 @@ public sealed class ReleasedStateTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Rotation_ThatAReleaseLeftInItsFirstRoll_FinishesWithOnlyTheNewCaOnEveryNode()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty.With(("SlotsPerZone", "2")), LabMode.Process);
         var build = await OpenAsync(lab, "5d55f744", "mid-rotation.tgz");
         await build.RunAsync("Deploy");
         Assert.Equal("rotating", (await lab.StatusAsync()).Problem?.Name);
@@ -101,7 +101,7 @@ public sealed class ReleasedStateTests
     [Trait(Tier.Name, Tier.Scheduled)]
     public async Task Rollback_OfAReleaseOnSpot_StaysInEffectWhileTheInstancesAreReplaced()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = await OpenAsync(lab, ReleaseOnSpot, "rolled-back.tgz");
         await File.AppendAllTextAsync(lab.ConfigPath, "\nindices.memory.index_buffer_size: 40%\n");
 
@@ -126,7 +126,7 @@ public sealed class ReleasedStateTests
     public async Task Rollback_OnTheHistoryOfRelease140_UndoesItsLastDeploymentUntilThatIsReverted(string state)
     {
         const string buffer = "indices.memory.index_buffer_size", queue = "thread_pool.write.queue_size";
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         var build = await OpenAsync(lab, "30a59eb7", state);
         await build.RunAsync("LocalUp");
         await lab.UntilAsync(Lab.IsGreenAndComplete);

@@ -197,7 +197,7 @@ public sealed class AdoptionTests
         var left = new Queue<string>(answers);
         var lookup = new Lookup(
             _ => new(InTurn(left)) { BaseAddress = new("http://127.0.0.1") },
-            () => SdkOver.Kms(InTurn(left)),
+            () => StubbedSdk.Kms(InTurn(left)),
             "000000000000",
             "eu-west-1",
             default);

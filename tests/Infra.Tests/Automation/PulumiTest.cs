@@ -57,8 +57,8 @@ public abstract class PulumiTest : IDisposable
         _ => new(Handler()) { BaseAddress = new("http://127.0.0.1") })
     {
         HoldsClusterLock = HoldsClusterLock,
-        S3 = () => SdkOver.S3(Handler()),
-        Kms = () => SdkOver.Kms(Handler()),
+        S3 = () => StubbedSdk.S3(Handler()),
+        Kms = () => StubbedSdk.Kms(Handler()),
     };
 
     private protected Task<StageOutcome> DestroyAsync(params string[] named) =>

@@ -78,7 +78,7 @@ public sealed class StackOwnershipTests
     [InlineData("", "prod", "s3://state", true)]
     [InlineData("s3://state", "prod", "", true)]
     public void Home_OfProd_MayBeTheSameStackInTheBackendOfTheLogin(string known, string stack, string backend, bool mayBe) =>
-        Assert.Equal(mayBe, StackHome.Of("prod", known).MayBe(StackHome.Of(stack, backend)));
+        Assert.Equal(mayBe, StateLocation.Of("prod", known).MayBe(StateLocation.Of(stack, backend)));
 
     [Theory]
     [InlineData("arn:aws:s3:::books-snapshots", "111111111111", "eu-west-1")]

@@ -16,7 +16,7 @@ public sealed class SharedNetworkTests
     [Fact]
     public async Task Endpoints_InAnExistingVpc_AdmitAllItsBlocksAndAreCreatedOnlyIfMissing()
     {
-        var graph = await new LookedUpAccount(Configs.Given, Answer).GraphAsync();
+        var graph = await new LookupRecordingAccount(Configs.Given, Answer).GraphAsync();
 
         Assert.Equal(["10.1.0.0/16", "100.64.0.0/16"], Admitted(graph));
         Assert.Equal(
@@ -46,7 +46,7 @@ public sealed class SharedNetworkTests
     [Fact]
     public async Task Endpoints_ThatMayNotBeLookedUp_AreNotTakenForMissing()
     {
-        var account = new LookedUpAccount(
+        var account = new LookupRecordingAccount(
             Configs.Given, lookup => lookup.Args.ContainsKey("serviceName") ? throw new InvalidOperationException("Unauthorized") : null);
         Assert.Contains("Unauthorized", $"{await Assert.ThrowsAnyAsync<Exception>(account.GraphAsync)}", StringComparison.Ordinal);
     }

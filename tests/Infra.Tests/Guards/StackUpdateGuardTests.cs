@@ -104,7 +104,7 @@ public sealed class StackUpdateGuardTests
         var found = new DescribeNetworkInterfacesResponse { NetworkInterfaces = [new() { Description = description }] };
         var vpc = Stack.Resource("any", "vpc") with { Id = "vpc-1" };
         var stack = Stack.Of(vpc, Stack.Resource(AwsTypes.Balancer, "kibana", "'name':'kibana'"), Balancer);
-        var guests = new NetworkGuests(Scripted.Client<IAmazonEC2>(_ => found), stack);
+        var guests = new ForeignWorkloads(Scripted.Client<IAmazonEC2>(_ => found), stack);
 
         var failure = await Record.ExceptionAsync(() => guests.RequireNoneAsync(Settings.Consent, default));
 

@@ -19,7 +19,7 @@ public sealed class PlanPermissionsTests
     public async Task Lookups_OfTheProgram_AreAllowedToBothRoles(bool givenNetwork, int kinds)
     {
         var config = givenNetwork ? Configs.Given : Configs.Full;
-        var account = new LookedUpAccount(config);
+        var account = new LookupRecordingAccount(config);
         await account.GraphAsync();
         var policies = await RolePolicies.ReadAsync(config);
 

@@ -73,7 +73,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var config = Plain with { VpcId = vpc, KmsKey = await AddKeyAsync(), AmiId = "ami-0c0ffee0c0ffee000" };
         using var ec2 = new AmazonEC2Client(At(new AmazonEC2Config()));
         using var kms = new AmazonKeyManagementServiceClient(At(new AmazonKeyManagementServiceConfig()));
-        var fit = new AccountFit(Configs.Local("") with { Infra = config }, ec2, () => kms);
+        var fit = new AccountCompatibility(Configs.Local("") with { Infra = config }, ec2, () => kms);
 
         var refusal = await Assert.ThrowsAsync<StageException>(
             () => fit.RequireAsync(StackState.Missing.Graph, new Progress<StageProgress>(), default));
@@ -105,7 +105,7 @@ public sealed class CompanyProviderTests : IAsyncLifetime
         var graph = await config.GraphAsync();
         var resources = graph.Resources.Select(each => each.Name is "vpc" or "dns-zone" ? each with { Id = IdOf(each.Name) } : each);
         using var ecs = new AmazonECSClient(At(new AmazonECSConfig()));
-        return await new ForeignThings(ecs, Signed, config, graph with { Resources = [.. resources] }, default).FindAsync();
+        return await new ForeignResources(ecs, Signed, config, graph with { Resources = [.. resources] }, default).FindAsync();
     }
 
     private async Task<string> AddVpcAsync() =>

@@ -32,7 +32,7 @@ internal sealed class MemoryMachine : LocalMachine
 
     public VirtualClock Clock { get; } = new();
 
-    public Conditions Conditions => _network.Conditions;
+    public NetworkConditions Conditions => _network.Conditions;
 
     public int Port => ((IPEndPoint)_port.LocalEndPoint!).Port;
 

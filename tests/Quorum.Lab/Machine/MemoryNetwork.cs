@@ -31,20 +31,20 @@ internal sealed class MemoryNetwork(VirtualClock clock) : IMachine
 
     public TimeProvider Time => clock;
 
-    public Conditions Conditions { get; private set; } = new(clock);
+    public NetworkConditions Conditions { get; private set; } = new(clock);
 
     public void TakeOver()
     {
-        Wire.Rehearsed = cas => Client(cas, resolve: null);
-        Wire.Clock = clock;
+        HttpTransport.Rehearsed = cas => Client(cas, resolve: null);
+        HttpTransport.Clock = clock;
         Conditions = new(clock);
         AWSConfigs.HttpClientFactory = new SdkClients(new(Client(cas: null, resolve: null)));
     }
 
     public void GiveBack()
     {
-        Wire.Rehearsed = null;
-        Wire.Clock = SystemClock.Instance;
+        HttpTransport.Rehearsed = null;
+        HttpTransport.Clock = SystemClock.Instance;
         AWSConfigs.HttpClientFactory = null;
     }
 

@@ -84,7 +84,7 @@ public sealed class PlacementPropertyTests
 
         var image = new NodeImage(new(new Dictionary<string, string?>(), AreAll: true), new HashSet<string>(), true);
         var cluster = new PlannedCluster(slots, new(8, 17, 2), new(() => image));
-        var misfit = new FitCheck(cluster, new ClusterContent(), [template]).Misfits().SingleOrDefault();
+        var misfit = new CompatibilityCheck(cluster, new ClusterContent(), [template]).Misfits().SingleOrDefault();
         if (misfit is null) return HealthStatus.Green;
 
         return misfit.IsRefused ? HealthStatus.Red : HealthStatus.Yellow;

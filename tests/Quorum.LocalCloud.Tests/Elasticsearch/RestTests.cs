@@ -69,7 +69,7 @@ public sealed class RestTests
     {
         await using var cluster = await new SimulatedCluster().StartAllAsync();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler { UseProxy = false });
-        var client = new ElasticsearchClient(http, [.. cluster.Nodes.Values], Patient.Client);
+        var client = new ElasticsearchClient(http, [.. cluster.Nodes.Values], LongTimeouts.Client);
         Assert.Equal(200L << 30, DiskWatermark.Low(await client.SettingsAsync(default)).Headroom);
         await client.PutSettingsAsync(new Dictionary<string, string?> { [DiskWatermark.LowSetting] = "85%" }, default);
         Assert.Null(DiskWatermark.Low(await client.SettingsAsync(default)).Headroom);

@@ -17,7 +17,7 @@ internal static class ApiSpecification
     private static readonly ConcurrentDictionary<string, Lazy<Task<JsonNode>>> Loaded = new();
 
     /// <summary>Returns a validator for the given version. Skips the test if the npm package cannot be downloaded.</summary>
-    public static async Task<ApiJudge> JudgeAsync(string version) =>
+    public static async Task<ApiValidator> JudgeAsync(string version) =>
         new(await Loaded.GetOrAdd(version, _ => new(() => LoadAsync(version))).Value);
 
     private static async Task<JsonNode> LoadAsync(string version)

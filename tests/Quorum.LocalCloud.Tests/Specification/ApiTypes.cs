@@ -9,10 +9,10 @@ namespace Quorum.LocalCloud.Tests.Specification;
 /// them.</param>
 internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool isWhole, bool readsText)
 {
-    private static readonly Dictionary<string, Bound> NoGenerics = [];
+    private static readonly Dictionary<string, BoundType> NoGenerics = [];
 
     /// <summary>A type, together with the arguments of the generic parameters that it may refer to.</summary>
-    private sealed record Bound(JsonNode Type, Dictionary<string, Bound> Generics);
+    private sealed record BoundType(JsonNode Type, Dictionary<string, BoundType> Generics);
 
     public static string Key(JsonNode? name) => $"{name?["namespace"]}.{name?["name"]}";
 
@@ -33,7 +33,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         _ => Fields(owner, NoGenerics, value, path),
     };
 
-    private IEnumerable<string> Check(Bound bound, JsonNode? value, string path)
+    private IEnumerable<string> Check(BoundType bound, JsonNode? value, string path)
     {
         var type = bound.Type;
         return ($"{type["kind"]}", value) switch
@@ -53,7 +53,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         IEnumerable<string> Inner(JsonNode inner, JsonNode? part, string at) => Check(bound with { Type = inner }, part, at);
     }
 
-    private IEnumerable<string> Instance(Bound bound, JsonNode? value, string path)
+    private IEnumerable<string> Instance(BoundType bound, JsonNode? value, string path)
     {
         var name = bound.Type["type"]!;
         if (bound.Generics.TryGetValue(Key(name), out var given)) return Check(given, value, path);
@@ -62,7 +62,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         return types.TryGetValue(Key(name), out var definition) ? Defined(definition, Bind(definition, bound), value, path) : [];
     }
 
-    private static Dictionary<string, Bound> Bind(JsonNode definition, Bound use) => Items(definition["generics"])
+    private static Dictionary<string, BoundType> Bind(JsonNode definition, BoundType use) => Items(definition["generics"])
         .Zip(Items(use.Type["generics"])).ToDictionary(pair => Key(pair.First), pair => use with { Type = pair.Second });
 
     private bool IsOfKind(string kind, JsonNode? value) => (kind, value?.GetValueKind() ?? JsonValueKind.Null) switch
@@ -74,7 +74,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         _ => false,
     };
 
-    private IEnumerable<string> Defined(JsonNode definition, Dictionary<string, Bound> generics, JsonNode? value, string path)
+    private IEnumerable<string> Defined(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if ($"{definition["kind"]}" == "type_alias") return Check(new(definition["type"]!, generics), value, path);
         if ($"{definition["kind"]}" == "enum")
@@ -87,7 +87,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
             : Fields(definition, generics, value, path);
     }
 
-    private IEnumerable<string> Fields(JsonNode definition, Dictionary<string, Bound> generics, JsonNode? value, string path)
+    private IEnumerable<string> Fields(JsonNode definition, Dictionary<string, BoundType> generics, JsonNode? value, string path)
     {
         if (value is not JsonObject given) return [$"{path} is no object"];
         var lineage = Lineage(definition, generics).ToList();
@@ -106,7 +106,7 @@ internal sealed class ApiTypes(IReadOnlyDictionary<string, JsonNode> types, bool
         }));
     }
 
-    private IEnumerable<Bound> Lineage(JsonNode definition, Dictionary<string, Bound> generics) =>
+    private IEnumerable<BoundType> Lineage(JsonNode definition, Dictionary<string, BoundType> generics) =>
         definition["inherits"] is { } use && types.TryGetValue(Key(use["type"]), out var parent)
             ? Lineage(parent, Bind(parent, new(use, generics))).Prepend(new(definition, generics))
             : [new(definition, generics)];

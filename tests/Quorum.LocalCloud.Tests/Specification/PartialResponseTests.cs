@@ -73,7 +73,7 @@ public sealed class PartialResponseTests(ITestOutputHelper output)
         async Task RepeatAsync(RecordedCall call, string sign)
         {
             using var http = new HttpMessageInvoker(Playback([.. call.Exchanges], sign));
-            await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], Patient.Client with { RoundPause = TimeSpan.Zero }));
+            await tour.RepeatAsync(call, new(http, [cluster.Client.Nodes[0]], LongTimeouts.Client with { RoundPause = TimeSpan.Zero }));
         }
     }
 

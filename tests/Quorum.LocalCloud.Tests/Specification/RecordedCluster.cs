@@ -27,7 +27,7 @@ internal sealed class RecordedCluster : IAsyncDisposable
         Nodes.Secrets["QUORUM_TLS_KEY"] = identity.KeyPem;
         Nodes.Secrets["ELASTIC_PASSWORD"] = Password;
         _superuser = LogIn("elastic");
-        Client = new(_superuser, [.. Nodes.Names.Select(name => new Uri($"https://{Nodes.Address(name)}:9200"))], Patient.Client);
+        Client = new(_superuser, [.. Nodes.Names.Select(name => new Uri($"https://{Nodes.Address(name)}:9200"))], LongTimeouts.Client);
     }
 
     public SimulatedCluster Nodes { get; }

@@ -28,7 +28,7 @@ public sealed class SecuredNodesTests
         await using var cluster = new RecordedCluster(ApiSpecification.Eight);
         await cluster.StartAsync();
         using var deploy = await LogInAsync(cluster, ClusterRoles.All.Single(each => each.Use == ClusterUse.Deploy).Role);
-        var client = new ElasticsearchClient(deploy, cluster.Client.Nodes, Patient.Client);
+        var client = new ElasticsearchClient(deploy, cluster.Client.Nodes, LongTimeouts.Client);
         var version = ElasticsearchVersion.Parse(ApiSpecification.Eight);
         var goal = new Goal("test", cluster.Nodes.Names.Select(name => new RollSlot(name, name[3..4], SlotRoles.All, "", "", version)));
         await cluster.SucceedAsync("PUT", "/_ilm/policy/small", """

@@ -13,7 +13,7 @@ public sealed class RollLockTests : IAsyncLifetime
     private static readonly LockOwner Ann = new("Ann", "a"), Bob = new("Bob", "b"), Eve = new("Eve", "e");
     private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero), Later = Start.AddHours(1);
     private TestCloud _cloud = null!;
-    private Interrupted _ssm = null!;
+    private InterceptingSsmClient _ssm = null!;
 
     private SsmRollStore Store => new(_ssm, "/quorum/q");
 
@@ -115,7 +115,7 @@ public sealed class RollLockTests : IAsyncLifetime
     private Task<PutParameterResponse> PutAsync(string value) =>
         _ssm.PutParameterAsync(new() { Name = Name, Value = value, Type = ParameterType.String, Overwrite = true });
 
-    private sealed class Interrupted(TestCloud cloud)
+    private sealed class InterceptingSsmClient(TestCloud cloud)
         : AmazonSimpleSystemsManagementClient(cloud.Key, cloud.Config<AmazonSimpleSystemsManagementConfig>())
     {
         public Func<Task>? BeforeNextWrite { get; set; }

@@ -101,14 +101,14 @@ public sealed class GrowthTests
         double[] hours =
             [.. Enumerable.Range(0, random.Next(400)).Select(_ => random.NextDouble() < gaps ? double.NaN : random.Next(most))];
 
-        if (Growth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.PerDay) && growth.DaysUntil(1e9, 1e8) > 0);
+        if (DiskGrowth.Fit(hours) is { } growth) Assert.True(double.IsFinite(growth.PerDay) && growth.DaysUntil(1e9, 1e8) > 0);
     });
 
-    private static TierRoom Tell(Series series, Random random)
+    private static TierCapacity Tell(Series series, Random random)
     {
         double[] hours =
         [
-            .. from ago in Enumerable.Range(0, Growth.HistoryHours).Reverse()
+            .. from ago in Enumerable.Range(0, DiskGrowth.HistoryHours).Reverse()
                let day = -ago / 24.0
                select ago >= Math.Round(series.Days * 24) || series.IsGap(day)
                    ? double.NaN
@@ -170,7 +170,7 @@ public sealed class GrowthTests
     }
 }
 
-file static class Chance
+file static class RandomExtensions
 {
     public static double Between(this Random random, double least, double most) => least + (most - least) * random.NextDouble();
 }

@@ -108,15 +108,15 @@ public sealed class TierTests
         Assert.Equal(["", "", "enough"], [Issue(), Issue(flat, unknown), Issue(flat)]);
         Assert.Contains("the low watermark in 5 days\n  → raise VolumeSize", Issue(unknown, filling), StringComparison.Ordinal);
 
-        static string Issue(params TierRoom[] tiers) => new RoomReport(tiers).ForTheIssue;
+        static string Issue(params TierCapacity[] tiers) => new CapacityReport(tiers).ForTheIssue;
     }
 
     [Fact]
     public void Request_ForTheHistory_FitsTheApiModel() => Assert.Empty(ApiModel.Of("cloudwatch")
         .Problems("GetMetricData", SlotMetrics.Request("search", "DiskUsedBytes", ["es-a1", "es-b1"], DateTimeOffset.UnixEpoch, 361)));
 
-    private static TierRoom Tell(Tier tier, double gibADay) => TierForecast
-        .From(tier, [.. Enumerable.Range(1 - Growth.Week, Growth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
+    private static TierCapacity Tell(Tier tier, double gibADay) => TierForecast
+        .From(tier, [.. Enumerable.Range(1 - DiskGrowth.Week, DiskGrowth.Week).Select(hour => tier.Used + hour * gibADay * GiB / 24)])
         .ToReport(hasGroups: false, gib => $"{gib} GiB");
 
     private static SlotOutputs[] Three() => [.. "abc".Select(zone => Slot($"es-{zone}1"))];

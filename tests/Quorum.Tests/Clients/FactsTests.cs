@@ -4,7 +4,7 @@ namespace Quorum.Tests.Clients;
 
 public sealed class FactsTests
 {
-    private static readonly FactKey Services = new(Topic.Resource, "services");
+    private static readonly FactKey Services = new(FactCategory.Resource, "services");
 
     private readonly Facts _facts;
     private DateTimeOffset _now = DateTimeOffset.UnixEpoch;
@@ -31,7 +31,7 @@ public sealed class FactsTests
         Task<int[]> AskEachRound() => Task.WhenAll(Enumerable.Range(0, rounds).Select(round =>
         {
             start.SignalAndWait(Cancellation);
-            return CountAsync(new(Topic.Resource, round));
+            return CountAsync(new(FactCategory.Resource, round));
         }));
     }
 

@@ -65,7 +65,7 @@ public sealed class ChangeSetTests
     [InlineData(2, "Create e, Keep e.staging")]
     public void Definition_ThatAReleaseNamedAfterAProfile_IsKept(int priority, string expected)
     {
-        var receipt = Receipt.Parse("index-templates made 0123456789abcdef 0123456789abcdef e.staging")!;
+        var receipt = AppliedRecord.Parse("index-templates made 0123456789abcdef 0123456789abcdef e.staging")!;
         _content.Receipts[receipt.Id] = receipt;
         _content.Stored[receipt.Id] = ClusterFolderTests.Read(("index-templates/e.staging.yml", "{index_patterns: e, priority: 1}"))[0];
         var wanted = ClusterFolderTests.Read(("index-templates/e.yml", $"{{index_patterns: e, priority: {priority}}}"))[0];

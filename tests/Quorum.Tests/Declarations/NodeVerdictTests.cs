@@ -93,7 +93,7 @@ public sealed class NodeVerdictTests
             "mappings":{"properties":{"a":{"type":"long"},"b":{"properties":{"c":{"type":"ip"},"d":{"type":"ip"}}}}}}}
             """;
 
-        var inlined = Composition.Inline(all[^1], [new(Kind.Component, "new")], all.ToDictionary(each => each.Id));
+        var inlined = TemplateComposition.Inline(all[^1], [new(Kind.Component, "new")], all.ToDictionary(each => each.Id));
 
         Assert.Equal(JsonTree.Hash(JsonNode.Parse(merged)!), JsonTree.Hash(inlined));
     }
@@ -149,6 +149,6 @@ public sealed class NodeVerdictTests
         var findings = new Findings(ClusterFolder.Name);
         var declared = ClusterFolder.Read(root.Path, ElasticsearchVersion.Parse(version), findings: findings);
         ChangeSet.Between(new(), declared);
-        return (declared, [.. findings.Warnings, .. new Objections(new(), declared).Warnings]);
+        return (declared, [.. findings.Warnings, .. new DefinitionValidator(new(), declared).Warnings]);
     }
 }

@@ -51,7 +51,7 @@ public sealed class CertificatePeriodTests
     [Fact]
     public void Nodes_StartedBetweenSignings_EachKeepTheExpiryOfTheirOwnCertificate()
     {
-        var first = Signing.Of(new(Day(0), Day(100)));
+        var first = SigningDates.Of(new(Day(0), Day(100)));
         var second = first.Then(new(Day(10), Day(110)), [Day(5)]);
 
         var third = second.Then(new(Day(20), Day(120)), [Day(15), Day(5)]);
@@ -68,7 +68,7 @@ public sealed class CertificatePeriodTests
     {
         var lives = Lives with
         {
-            FormerSigned = Signing.Of(new(Day(-300), Day(65))),
+            FormerSigned = SigningDates.Of(new(Day(-300), Day(65))),
             Slots = [new("es-a1", Day(65), null) { Started = Day(-200), HasFormerGeneration = true }],
         };
 
@@ -82,7 +82,7 @@ public sealed class CertificatePeriodTests
     {
         var chain = $"{Certificate(Day(0), Day(90))}\n{Certificate(Day(10), Day(20))}";
 
-        Assert.Equal(Day(20), CertificateLife.ShortestOf(chain).Ends);
+        Assert.Equal(Day(20), CertificateValidity.ShortestOf(chain).Ends);
 
         static string Certificate(DateTimeOffset begins, DateTimeOffset ends)
         {

@@ -45,7 +45,7 @@ public sealed class DeploymentGuardTests
     [InlineData(null, "allow=stack-removals", false, true)]
     public void Removal_NeedsConsentForItsOwnPart(string? confirm, string? options, bool isOfStack, bool isRefused)
     {
-        var judge = new RemovalJudge(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
+        var judge = new RemovalPolicy(Settings.WithInfraOptions(options), confirm, Advice.Deploy);
 
         Assert.Equal(isRefused, judge.Refusal([Nothing, TwoUsers with { IsOfStack = isOfStack }]) is not null);
     }
@@ -53,7 +53,7 @@ public sealed class DeploymentGuardTests
     [Fact]
     public void Removal_AfterTheRoll_MustHaveBeenListedBefore()
     {
-        var judge = new RemovalJudge(Settings, Settings.ClusterName, Advice.Deploy);
+        var judge = new RemovalPolicy(Settings, Settings.ClusterName, Advice.Deploy);
         HashSet<string> first = ["disable ada"];
         HashSet<string> both = ["disable ada", "disable bob"];
 
@@ -148,7 +148,7 @@ public sealed class DeploymentGuardTests
         File.WriteAllText(file, $$$"""{"inputs":{"commit":"{{{commit}}}","chosen-by-person":"{{{byPerson}}}"}}""");
         var job = new Dictionary<string, string> { ["GITHUB_ACTIONS"] = "true", ["GITHUB_EVENT_PATH"] = file, ["GITHUB_ACTOR"] = actor };
 
-        var isChoice = RunStarter.IsAPersonsChoice(job.GetValueOrDefault);
+        var isChoice = RunTrigger.IsAPersonsChoice(job.GetValueOrDefault);
         File.Delete(file);
 
         Assert.Equal(mayRevert, isChoice);

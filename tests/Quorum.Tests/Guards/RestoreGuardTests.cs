@@ -39,12 +39,12 @@ public sealed class RestoreGuardTests
     {
         var restarting = Managed with { IsRecorded = true, Date = 0 };
         var downsampled = Held(restarting, Deletes, "downsample-1h-logs");
-        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Place = SeriesPlace.RolledOver };
+        var rolledOver = Held(restarting, RollsOver) with { IsInStream = true, Place = SeriesPosition.RolledOver };
 
         Assert.False(downsampled.LosesPolicy);
         Assert.Null(downsampled.Release()[IlmSettings.Origin]);
         Assert.Equal("0", $"{rolledOver.Release()[IlmSettings.Origin]}");
-        Assert.Equal(LifecycleFate.Stalls, Held(restarting, RollsOver).Fate);
+        Assert.Equal(NextLifecycleAction.Stalls, Held(restarting, RollsOver).Fate);
     }
 
     [Theory]
@@ -54,7 +54,8 @@ public sealed class RestoreGuardTests
     [InlineData("shrink-wrap-films", "index.resize.source.name", true)]
     [InlineData("shrink-wrap-films", "index.downsample.status", true)]
     public void LiveIndex_CountsAsRenamedOnlyWithASignOfIlm(string name, string setting, bool counts) =>
-        Assert.Equal(counts, IndexForms.MayBeOfIlm(new(name, new Dictionary<string, string> { ["index.uuid"] = "1", [setting] = "1" })));
+        Assert.Equal(
+            counts, IndexNameVariants.MayBeOfIlm(new(name, new Dictionary<string, string> { ["index.uuid"] = "1", [setting] = "1" })));
 
     [Theory]
     [InlineData("shrink-wrap-films", 2, null)]
@@ -62,7 +63,7 @@ public sealed class RestoreGuardTests
     [InlineData("shrink-wrap-films-1", 2, "films-1")]
     [InlineData("downsample-1h-films", 2, "films")]
     public void SavedIndex_CountsAsADuplicateOnlyWithASignOfIlm(string name, int shards, string? source) =>
-        Assert.Equal(source, new IndexForms(["films", "films-1", name], index => index == name ? shards : 2).SourceOf(name));
+        Assert.Equal(source, new IndexNameVariants(["films", "films-1", name], index => index == name ? shards : 2).SourceOf(name));
 
     [Fact]
     public void Restore_RepairsOnlyNamedIndicesOfItsOwnCluster()

@@ -14,7 +14,7 @@ public sealed class MovePlanTests
     private const long GiB = 1L << 30;
 
     private static readonly MoveRequest All = MoveRequest.Read("backups/prod/", null, null, null, null, isLast: false);
-    private static readonly ShardFacts Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
+    private static readonly ShardStatistics Shard = new("shop", 0, "p", Documents: 5, Bytes: GiB, LastWrite: 9);
     private static readonly MoveRequest Last = All with { IsLast = true };
     private static readonly MoveMark Earlier = new(Source, Taken: 1, HasAliases: false, Writes: 10, GiB);
     private static readonly MoveMark OfThisSnapshot = Earlier with { Taken = 2 };
@@ -94,15 +94,15 @@ public sealed class MovePlanTests
     {
         var plan = Moved(Plan("shop"));
         ShardOrigin[] origins = [new("shop", 0, "snapshot", "last", GiB, 0)];
-        ShardFacts[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
+        ShardStatistics[] others = [Shard with { LastWrite = 10 }, Shard with { LastWrite = null }, Shard with { Documents = 4 }];
 
-        Assert.Null(MoveProof.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
-        Assert.NotNull(MoveProof.CompareWithSnapshot("shop", origins, "last", new(1, GiB + 1)));
-        Assert.NotNull(MoveProof.CompareWithSnapshot("shop", origins, "another", new(1, GiB)));
+        Assert.Null(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB)) ?? Against(Old([], Shard)));
+        Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "last", new(1, GiB + 1)));
+        Assert.NotNull(MoveVerification.CompareWithSnapshot("shop", origins, "another", new(1, GiB)));
         Assert.NotNull(Against(Old(new() { ["index.creation_date"] = "7" }, Shard)));
         Assert.All(others, other => Assert.NotNull(Against(Old([], other))));
 
-        Obstacle? Against(OldState old) => MoveProof.CompareWithOld(plan.Site.Indices["shop"], plan.Primaries, old);
+        Obstacle? Against(OldState old) => MoveVerification.CompareWithOld(plan.Site.Indices["shop"], plan.Primaries, old);
     }
 
     /// <summary>A snapshot that is taken while clients are writing can contain the latest write but miss an earlier write.</summary>
@@ -127,7 +127,7 @@ public sealed class MovePlanTests
 
         Assert.NotEmpty(marks);
         Assert.All(marks, mark => Assert.Equal(mark, MoveMark.Of(Marked($"{mark}"))));
-        Assert.All(marks, mark => Assert.NotNull(OpenMove.Among([Marked($"{mark}")])));
+        Assert.All(marks, mark => Assert.NotNull(UnfinishedMove.Among([Marked($"{mark}")])));
 
         static IndexSettings Marked(string text) => new("shop", new Dictionary<string, string> { [MoveMark.Setting] = text });
     }
@@ -347,7 +347,8 @@ public sealed class MovePlanTests
     [InlineData(0)]
     [InlineData(2)]
     public void Proof_WithoutTheSizeOfEachShard_ComparesNoSizes(int savedShards) =>
-        Assert.Null(MoveProof.CompareWithSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
+        Assert.Null(
+            MoveVerification.CompareWithSnapshot("shop", [new("shop", 0, "snapshot", "last", GiB, 0)], "last", new(savedShards, 0)));
 
     [Fact]
     public void Proof_OfAnIndex_NeedsAResponseFromEachShardOnBothSides()
@@ -362,7 +363,7 @@ public sealed class MovePlanTests
         Assert.Matches("does not respond on the old cluster", Against(Old([], Shard with { LastWrite = null }), Shard));
         Assert.Matches("a different index of that name", Against(wider, Shard));
 
-        string? Against(OldState? old, params ShardFacts[] here) => MoveProof.CompareWithOld(copy, Primaries(here), old)?.What;
+        string? Against(OldState? old, params ShardStatistics[] here) => MoveVerification.CompareWithOld(copy, Primaries(here), old)?.What;
     }
 
     private static string Reported(MovePlan plan) =>
@@ -372,7 +373,7 @@ public sealed class MovePlanTests
         [.. new RoundObstacles(plan).Find(), .. plan.Old is null ? [] : new LastRoundObstacles(plan, plan.Old).Find()];
 
     /// <summary>Creates the old cluster's state. The settings apply only to the index "shop".</summary>
-    private static OldState Old(JsonObject settings, ShardFacts shard, params string[] others)
+    private static OldState Old(JsonObject settings, ShardStatistics shard, params string[] others)
     {
         var plain = others.Select(name => new IndexDescription(name, new([], []), []));
         IndexDescription[] all = [new("shop", new([], settings), []), .. plain];
@@ -415,5 +416,5 @@ public sealed class MovePlanTests
     private static MovePlan Sized(MovePlan plan, IndexDetail shop) =>
         plan with { Snapshot = plan.Snapshot with { IndexDetails = new() { ["shop"] = shop } } };
 
-    private static ILookup<string, ShardFacts> Primaries(params ShardFacts[] shards) => shards.ToLookup(shard => shard.Index);
+    private static ILookup<string, ShardStatistics> Primaries(params ShardStatistics[] shards) => shards.ToLookup(shard => shard.Index);
 }

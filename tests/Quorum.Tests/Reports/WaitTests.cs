@@ -73,7 +73,7 @@ public sealed class WaitTests
     {
         string[] known =
         [
-            "AwsPace", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
+            "AwsRateLimiter", "BastionProof", "DrillExercise", "ElasticsearchAdapter", "ElasticsearchTransport", "IClock", "MemberFinder",
             "PollingClock", "ProofClients", "PulumiUpdates", "RequestQueue", "ReshapeDriver", "RollActions.Reading", "RollDriver",
             "RollLock", "RunCommand", "SessionTunnels", "SsmAccess", "StatusView", "Wait", "WipeSlotCommand",
         ];

@@ -46,7 +46,7 @@ public sealed class WorkflowInputsTests
         _variables[WorkflowInputs.EnvironmentVariable] = environment;
         _variables[WorkflowInputs.OnlyVariable] = only;
 
-        var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", RunStop.OutOfTime);
+        var summary = Render("Deploy", StageResult.Failed, "./build.sh Deploy goes on from here", StopReason.OutOfTime);
 
         Assert.EndsWith($"\n- `{Start} -f commit=abc1234{input}`\n", summary);
     }
@@ -59,7 +59,7 @@ public sealed class WorkflowInputsTests
         Assert.Empty(Render("Deploy", StageResult.Failed, "./build.sh Deploy --confirm search"));
     }
 
-    private string Render(string typed, StageResult result, string advice, RunStop? stop = null)
+    private string Render(string typed, StageResult result, string advice, StopReason? stop = null)
     {
         Invocation.Current = Setting.Run("prod", typed.Split(' '));
         var report = new RunReport

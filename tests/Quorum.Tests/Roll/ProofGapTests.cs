@@ -14,7 +14,7 @@ public sealed class ProofGapTests
         var clock = new ManualClock();
         var outages = new TunnelOutages(clock);
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
-        var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
+        var node = new ElasticsearchClient(http, [new("http://es-a1:9200/")], LongTimeouts.Client);
         var reader = new ProofReader(1, [node], [], new() { Outages = outages }, clock);
 
         // The first attempt to open the tunnel fails, and the second attempt succeeds.
@@ -35,7 +35,7 @@ public sealed class ProofGapTests
     {
         var clock = new ManualClock();
         using var http = new HttpMessageInvoker(new SocketsHttpHandler());
-        var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")], Patient.Client);
+        var client = new ElasticsearchClient(http, [new("http://es-a1:9200/")], LongTimeouts.Client);
         var watcher = new ProofWatcher(client, new Dictionary<string, string>(), TimeSpan.FromSeconds(1), clock);
 
         Assert.Equal([true, false, true, false], ((int[])[60, 60, 59, 59]).Select(watcher.NeedsNames));

@@ -16,7 +16,7 @@ public sealed class CutOffNodeTests
         var goal = Make.Goal(3, 1);
         using var http = new HttpMessageInvoker(new StubHandler(FirstIsCutOff.Respond));
         var client = new ElasticsearchClient(
-            http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))], Patient.Client);
+            http, [.. goal.Slots.Select(slot => new Uri($"http://{slot.Name}.invalid:9200"))], LongTimeouts.Client);
 
         var seen = await new ClusterReader(client, goal, [], new ShardTable(), Make.Now).ReadAsync(default);
 

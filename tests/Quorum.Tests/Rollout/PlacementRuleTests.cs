@@ -164,7 +164,7 @@ public sealed class PlacementRuleTests
             Policy.Default with { SkipRules = but == "the rule is switched off" ? [Rule] : [], TakesBack = but == "it is a rollback" });
         var awaited = new Finding(but == "something else is awaited" ? "no-snapshot-running" : "green", "", "");
 
-        Assert.Equal(instead, HopelessWait.InsteadOf(awaited, view)?.Name);
+        Assert.Equal(instead, StuckClusterCheck.InsteadOf(awaited, view)?.Name);
     }
 
     [Theory]

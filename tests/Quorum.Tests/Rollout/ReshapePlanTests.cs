@@ -6,28 +6,30 @@ namespace Quorum.Tests.Rollout;
 
 public sealed class ReshapePlanTests
 {
-    private static readonly Dictionary<string, (Reshaped Cluster, string? Refusal)> Changes = new()
+    private static readonly Dictionary<string, (ReshapeFixture Cluster, string? Refusal)> Changes = new()
     {
-        ["the data just fits"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 40), null),
+        ["the data just fits"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 40), null),
         ["the data does not fit"] = (
-            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 41),
+            new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1", 45).Shard("a2 b2 c2", 41),
             "tier data_content holds 258 GiB, but only 255 GiB would fit "
                 + "after the change (capacity below the low watermark: 85 GiB in a, 85 GiB in b, 85 GiB in c)"),
         ["the room is in other zones"] = (
-            new Reshaped("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), "holds 300 GiB, but only 285 GiB would fit"),
+            new ReshapeFixture("*1:md a2:d> b2:d c2:d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50),
+            "holds 300 GiB, but only 285 GiB would fit"),
         ["the room is in another tier"] = (
-            new Reshaped("*1:mh *2:h> *3:w").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50, SlotRoles.Hot),
+            new ReshapeFixture("*1:mh *2:h> *3:w").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50, SlotRoles.Hot),
             "tier data_content/data_hot holds 300 GiB"),
-        ["new slots bring the room"] = (new Reshaped("*1:md *2:d> *3:>d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), null),
-        ["a full tier loses nothing"] = (new Reshaped("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
-        ["a shard fits no disk"] = (new Reshaped("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] is 90 GiB, but no disk"),
+        ["new slots bring the room"] = (new ReshapeFixture("*1:md *2:d> *3:>d").Shard("a1 b1 c1", 50).Shard("a2 b2 c2", 50), null),
+        ["a full tier loses nothing"] = (new ReshapeFixture("*1:mh *2:h> *3:w").Shard("a3 b3 c3", 90, SlotRoles.Warm), null),
+        ["a shard fits no disk"] = (new ReshapeFixture("*1:md *2:d>").Shard("a2 b2", 90), "[logs][0] is 90 GiB, but no disk"),
         ["one zone is left"] = (
-            new Reshaped("*0:m a1:d a2:d b1:d>").Shard("a1 b1"), "would have nodes in 1 zone, so zone awareness would allocate only 1"),
+            new ReshapeFixture("*0:m a1:d a2:d b1:d>").Shard("a1 b1"),
+            "would have nodes in 1 zone, so zone awareness would allocate only 1"),
         ["too many replicas"] = (
-            new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2"),
+            new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2"),
             "each shard of logs has 4 copies, but tier data_content would have only 3 nodes"),
-        ["replicas follow the nodes"] = (new Reshaped("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, least: 1), null),
-        ["people have closed the rest"] = (new Reshaped("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
+        ["replicas follow the nodes"] = (new ReshapeFixture("*1:md *2:d>").Shard("a1 b1 c1 a2 b2 c2", 80, least: 1), null),
+        ["people have closed the rest"] = (new ReshapeFixture("*1:md *2:d>").Shard("a2 c2").Filter("a1,b*"), "would have only 1 node"),
         ["an index must stay on the leaving slots"] = (
             Filtered("include._name=*2"),
             "some shard copies of logs would have no node to move to: index.routing.allocation.include._name=*2 leaves"),
@@ -39,32 +41,33 @@ public sealed class ReshapePlanTests
         ["the cluster limits the copies of a node"] = (
             Limited(null).With(seen => seen with { MostPerNode = 1 }), "has 4 shard copies, but cluster.routing.allocation.total_shards"),
         ["an index loses its tier"] = (
-            new Reshaped("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
+            new ReshapeFixture("*1:mh *2:w>").Shard("a2 b2", 3, SlotRoles.Warm),
             "tier data_warm would lose its last node, but still holds 6 GiB of logs"),
-        ["an empty warm tier goes"] = (new Reshaped("*1:mh *2:w>").Shard("a1 b1"), null),
-        ["data nodes take a tier over"] = (new Reshaped("*1:>md *2:mw>").Shard("a2 b2", 3, SlotRoles.Warm), null),
+        ["an empty warm tier goes"] = (new ReshapeFixture("*1:mh *2:w>").Shard("a1 b1"), null),
+        ["data nodes take a tier over"] = (new ReshapeFixture("*1:>md *2:mw>").Shard("a2 b2", 3, SlotRoles.Warm), null),
         ["no place on the way"] = (
-            new Reshaped("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm), "a1 must be drained to change its roles"),
-        ["two groups swap their tiers"] = (new Reshaped("*0:m *1:h>w *2:w>h").Shard("a1 b1").Shard("a2 b2", 1, SlotRoles.Warm), null),
+            new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1 c1").Shard("a1 b2", 1, SlotRoles.Warm),
+            "a1 must be drained to change its roles"),
+        ["two groups swap their tiers"] = (new ReshapeFixture("*0:m *1:h>w *2:w>h").Shard("a1 b1").Shard("a2 b2", 1, SlotRoles.Warm), null),
         ["two masters are left"] = (new("a1:md b1:md c1:md>d"), "without c1, only 2 masters would be left"),
         ["two masters are accepted"] = (new("a1:md b1:md c1:md>d") { Policy = new() { SkipRules = ["ha-cluster"] } }, null),
         ["a new version, and slots leave"] = (new("*1:md *2:d>", "8.18.1"), "from 8.17.2 to 8.18.1 and remove slots"),
         ["a new version, and slots come"] = (new("*1:md *2:>d", "8.18.1"), null),
         ["a new version, and roles change"] = (new("*0:m *1:md>d", "8.18.1"), "from 8.17.2 to 8.18.1 and remove slots or change"),
-        ["a new version, and the leaving slot is down"] = (new Reshaped("*1:md a2:d>", "8.18.1").Down("a2"), null),
+        ["a new version, and the leaving slot is down"] = (new ReshapeFixture("*1:md a2:d>", "8.18.1").Down("a2"), null),
         ["the version is not known"] = (new("*1:md *2:d>", ""), null),
         ["there never was a hot tier"] = (new("*1:mw *2:w>"), null),
         ["the only master stays"] = (new("a1:md a2:d>"), null),
-        ["roles change without a drain"] = (new Reshaped("*1:md>mh").Shard("a1 b1 c1"), null),
+        ["roles change without a drain"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1 c1"), null),
         ["a place on the way, but none at the end"] = (
-            new Reshaped("*0:m a1:d>m *2:d *3:d>").Shard("a1 b2 c2", 45).Shard("a3 b3 c3", 41), "but only 255 GiB would fit"),
-        ["nothing could be read"] = (new Reshaped("*1:md *2:d>").With(seen => seen with { Unread = "503" }), "cannot be read: 503"),
+            new ReshapeFixture("*0:m a1:d>m *2:d *3:d>").Shard("a1 b2 c2", 45).Shard("a3 b3 c3", 41), "but only 255 GiB would fit"),
+        ["nothing could be read"] = (new ReshapeFixture("*1:md *2:d>").With(seen => seen with { Unread = "503" }), "cannot be read: 503"),
     };
 
-    private static Reshaped Filtered(string rule) => new Reshaped("*1:md *2:d>").Shard("a2 b2").With(seen =>
+    private static ReshapeFixture Filtered(string rule) => new ReshapeFixture("*1:md *2:d>").Shard("a2 b2").With(seen =>
         seen with { Shards = [seen.Shards[0] with { Filter = AllocationFilter.Of([$"index.routing.allocation.{rule}"]) }] });
 
-    private static Reshaped Limited(int? most) => new Reshaped("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
+    private static ReshapeFixture Limited(int? most) => new ReshapeFixture("*1:md *2:d>").Shard("a1 b2").Shard("a2 c1")
         .With(seen => seen with { Shards = [.. seen.Shards.Select(shard => shard with { MostPerNode = most })] });
 
     public static TheoryData<string> Names => [.. Changes.Keys];
@@ -86,7 +89,7 @@ public sealed class ReshapePlanTests
     [InlineData("*1:md *2:>d", null)]
     public void Nodes_OfAnotherCluster_RefuseOnlyAChangeThatTakesSomethingAway(string slots, string? refusal)
     {
-        var cluster = new Reshaped(slots).With(seen => seen with { ClusterUuid = "another" });
+        var cluster = new ReshapeFixture(slots).With(seen => seen with { ClusterUuid = "another" });
 
         Assert.Equal(refusal, Refusals.Of(cluster.View).SingleOrDefault()?.Name);
     }
@@ -94,7 +97,7 @@ public sealed class ReshapePlanTests
     [Fact]
     public void Plan_SeveralProblems_ReportsAllAtOnce()
     {
-        var cluster = new Reshaped("*1:mh> a2:mw b2:w>", "8.18.1").Shard("a1 b1").Shard("a2 b2", 90, SlotRoles.Warm).Excluded("old");
+        var cluster = new ReshapeFixture("*1:mh> a2:mw b2:w>", "8.18.1").Shard("a1 b1").Shard("a2 b2", 90, SlotRoles.Warm).Excluded("old");
 
         Assert.Equal(
             ["exclusion-of-others", "version-and-shape", "ha-cluster", "tier-vanishes", "tier-last-node", "too-many-replicas", "no-room"],
@@ -104,7 +107,7 @@ public sealed class ReshapePlanTests
     [Fact]
     public void Plan_SlotsComeChangeAndGo_ListsTheStepsWithWhatMoves()
     {
-        var cluster = new Reshaped("*0:>m a1:md>d b1:md> c1:md a2:d>").Shard("a2 b1", 3).Shard("a1 b1", 2);
+        var cluster = new ReshapeFixture("*0:>m a1:md>d b1:md> c1:md a2:d>").Shard("a2 b1", 3).Shard("a1 b1", 2);
 
         Assert.Equal(
             [
@@ -123,11 +126,11 @@ public sealed class ReshapePlanTests
     [Fact]
     public void Plan_ThatRemovesTheHotTier_OnlyAdvisesKeepingIt()
     {
-        var refusals = new Reshaped("*1:mw *2:h>").Shard("a2 b2", 1, SlotRoles.Hot).Plan().Refusals;
+        var refusals = new ReshapeFixture("*1:mw *2:h>").Shard("a2 b2", 1, SlotRoles.Hot).Plan().Refusals;
 
         Assert.Equal("keep a node group with the role data_hot", refusals.Single(refusal => refusal.Name == "tier-vanishes").WayOut);
     }
 
     [Fact]
-    public void Plan_OnlyIngestChanges_IsEmpty() => Assert.True(new Reshaped("*1:md>mdi").Plan().IsEmpty);
+    public void Plan_OnlyIngestChanges_IsEmpty() => Assert.True(new ReshapeFixture("*1:md>mdi").Plan().IsEmpty);
 }

@@ -8,10 +8,12 @@ namespace Quorum.Tests.Rollout;
 /// </summary>
 public sealed class ReshapeRollTests
 {
-    private static readonly Reshaped Shrinks = new("*1:md a2:d> a3:>d"), Changes = new("*1:md a2:d>md"), Empties = new("*1:md a2:md>m");
-    private static readonly Reshaped LosesVote = new("a1:md b1:md c1:md>d a2:>md");
+    private static readonly ReshapeFixture Shrinks = new("*1:md a2:d> a3:>d"),
+        Changes = new("*1:md a2:d>md"),
+        Empties = new("*1:md a2:md>m");
+    private static readonly ReshapeFixture LosesVote = new("a1:md b1:md c1:md>d a2:>md");
 
-    private static readonly Dictionary<string, (Reshaped Cluster, ReshapeKind Kind, string Slot, string Goal)> Rolls = new()
+    private static readonly Dictionary<string, (ReshapeFixture Cluster, ReshapeKind Kind, string Slot, string Goal)> Rolls = new()
     {
         ["nothing to reshape"] = (new("*1:md a2:>d"), ReshapeKind.Revive, "a1", "a1 a2 b1 c1"),
         ["a leaving slot runs"] = (Shrinks, ReshapeKind.Roll, "a3", "a1 (a2) a3 b1 c1"),
@@ -28,7 +30,7 @@ public sealed class ReshapeRollTests
         ["it crashes while a voter is down"] = (Changes.Crashing("a2").Down("b1"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
         ["its volume may hold shards"] = (Empties.Failed("a2"), ReshapeKind.Roll, "a1", "a1 (a2) b1 c1"),
         ["its vote is needed"] = (LosesVote.Failed("c1"), ReshapeKind.Roll, "a2", "a1 a2 b1 (c1)"),
-        ["three vote without it"] = (new Reshaped("*1:md a2:md>d").Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
+        ["three vote without it"] = (new ReshapeFixture("*1:md a2:md>d").Failed("a2"), ReshapeKind.Roll, "a1", "a1 a2 b1 c1"),
     };
 
     public static TheoryData<string> Names => [.. Rolls.Keys];
@@ -59,5 +61,5 @@ public sealed class ReshapeRollTests
     [InlineData("a1:h", SlotRoles.Hot)]
     [InlineData("a1:m", SlotRoles.Warm)]
     public void Tier_OfAShardThatPrefersWarmToHot_IsTheFirstWithANode(string slots, SlotRoles tier) =>
-        Assert.Equal(tier, new Reshaped(slots).View.Declared.TierOf(new("logs", 0, []) { Tiers = [SlotRoles.Warm, SlotRoles.Hot] }));
+        Assert.Equal(tier, new ReshapeFixture(slots).View.Declared.TierOf(new("logs", 0, []) { Tiers = [SlotRoles.Warm, SlotRoles.Hot] }));
 }

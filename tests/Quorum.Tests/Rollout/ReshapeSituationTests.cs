@@ -10,16 +10,16 @@ public sealed class ReshapeSituationTests
 
     private static readonly Policy EcsAlone = new() { EcsAlone = true };
 
-    private static readonly Reshaped
+    private static readonly ReshapeFixture
         Same = new("*1:md a2:d"),
         Shrinks = new("*1:md a2:d>"),
         Drains = Shrinks.Filter(OursA2),
         Drained = Drains.Recorded("a2"),
-        MastersLeave = new Reshaped("*0:m *1:m> *2:d").Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum").Recorded("a1 b1 c1"),
+        MastersLeave = new ReshapeFixture("*0:m *1:m> *2:d").Filter($"{OursA1},b1,b1.by-quorum,c1,c1.by-quorum").Recorded("a1 b1 c1"),
         Dedicates = new("*0:m *1:md>d"),
         LosesData = new("*1:md>m *2:d");
 
-    private static readonly Dictionary<string, (Reshaped Cluster, string Decision)> Situations = new()
+    private static readonly Dictionary<string, (ReshapeFixture Cluster, string Decision)> Situations = new()
     {
         ["nothing to reshape"] = (Same with { HasRolled = false }, "Roll"),
         ["nothing is left to do"] = (Same, "Complete"),
@@ -30,7 +30,7 @@ public sealed class ReshapeSituationTests
         ["ECS cannot be read"] = (Shrinks with { EcsUnread = "throttled" }, "Wait ecs-unreadable"),
         ["a runner has just died"] = (Shrinks with { Memory = Shrinks.Memory with { Resumed = true } }, "Wait settling"),
         ["a runner died long ago"] = (
-            Shrinks with { Memory = Shrinks.Memory with { Resumed = true, StartedAt = Reshaped.Now.AddHours(-1) } }, "Drain a2"),
+            Shrinks with { Memory = Shrinks.Memory with { Resumed = true, StartedAt = ReshapeFixture.Now.AddHours(-1) } }, "Drain a2"),
         ["unread, and nothing to reshape"] = (Same.Unread() with { HasRolled = false }, "Roll"),
         ["unread after that roll"] = (Same.Unread(), "Wait elasticsearch-unreadable"),
         ["unread, as a person said"] = (Same.Unread() with { Policy = EcsAlone }, "Complete"),
@@ -49,7 +49,7 @@ public sealed class ReshapeSituationTests
         ["no copy moves"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 9), "Wait a2 drain-stalled"),
         ["no copy moves for long"] = (Drains.Shard("a2 b1").Waited("drain-stalled", 11), "Halt a2 drain-stalled"),
         ["nothing has happened for days"] = (
-            Drains.Shard("a2 b1") with { Memory = Drains.Memory with { LastActionAt = Reshaped.Now.AddDays(-9) } },
+            Drains.Shard("a2 b1") with { Memory = Drains.Memory with { LastActionAt = ReshapeFixture.Now.AddDays(-9) } },
             "Halt a2 drain-stalled"),
         ["a copy is being built"] = (Drains.Shard("a2 b1").With(seen => seen with { Initializing = 1 }), "Wait a2 draining"),
         ["a snapshot holds a copy"] = (Drains.Shard("a2 b1").With(seen => seen with { SnapshotsInFlight = 1 }), "Wait a2 draining"),
@@ -61,7 +61,7 @@ public sealed class ReshapeSituationTests
         ["somebody else is at work on it"] = (Shrinks.Recorded("a2", "rack").Filter(OursA2), "Wait a2 record-of-others"),
         ["somebody is at work on another slot"] = (Shrinks.Down("a2").Filter(OursA2).Recorded("b1", "rack"), "Stop a2"),
         ["it is empty"] = (Drains.Shard("a1 b1"), "MarkForRemoval a2"),
-        ["one of several is empty"] = (new Reshaped("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
+        ["one of several is empty"] = (new ReshapeFixture("*1:md *2:d>").Filter("*2").Shard("a2 b2"), "MarkForRemoval c2"),
         ["it is empty, and has its record"] = (Drained.Shard("a1 b1"), "Stop a2"),
         ["an earlier release drains by a record"] = (Shrinks.Recorded("a2").Shard("a2 b1") with { HasRolled = false }, "Drain a2"),
         ["the filter is set, but that record is not deleted yet"] = (Drained.Shard("a2 b1"), "Drain a2"),
@@ -78,8 +78,8 @@ public sealed class ReshapeSituationTests
             "Wait a2 only-copy"),
         ["stopped while a replica is rebuilt"] = (Shrinks.Stopped("a2").Shard("b1 -"), "Wait a2 green"),
         ["stopped with an only copy"] = (Shrinks.Stopped("a2").Shard("-"), "Revive a2"),
-        ["stopped before its heir holds data"] = (new Reshaped("*1:m>md *2:d>").Stopped("a2").Shard("b2 c2 -"), "Revive a2"),
-        ["deleted with an only copy"] = (new Reshaped("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
+        ["stopped before its heir holds data"] = (new ReshapeFixture("*1:m>md *2:d>").Stopped("a2").Shard("b2 c2 -"), "Revive a2"),
+        ["deleted with an only copy"] = (new ReshapeFixture("*1:md a2:>").Shard("-"), "Wait a2 only-copy"),
 
         ["masters leave one at a time"] = (MastersLeave, "LeaveVoting a1"),
         ["the elected master leaves last"] = (MastersLeave.Elected("a1"), "LeaveVoting b1"),
@@ -91,7 +91,7 @@ public sealed class ReshapeSituationTests
 
         ["a slot gives up its vote"] = (Dedicates.Shard("a1 b1"), "LeaveVoting a1"),
         ["somebody else's exclusion"] = (Dedicates.Excluded("old") with { HasPassedRefusals = true }, "Wait a1 exclusion-of-others"),
-        ["no roles change while a copy is missing"] = (new Reshaped("*1:md>mh").Shard("a1 -"), "Wait a1 green"),
+        ["no roles change while a copy is missing"] = (new ReshapeFixture("*1:md>mh").Shard("a1 -"), "Wait a1 green"),
         ["it keeps its copies"] = (Dedicates.Shard("a1 b1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
         ["roles are gained first"] = (new("*1:md>d *2:d>md"), "ChangeRoles a2"),
         ["roles change before slots leave"] = (new("*0:m> *1:d>md"), "ChangeRoles a1"),
@@ -100,8 +100,8 @@ public sealed class ReshapeSituationTests
         ["it may have files of a moving shard"] = (LosesData.Shard("a2 b2", movesTo: "c2").Filter(OursA1), "Wait a1 files-left"),
         ["it keeps its data role while a shard moves"] = (
             Dedicates.Shard("a1 b1", movesTo: "c1").Excluded(OursA1).Voters("a0 b0 c0"), "ChangeRoles a1"),
-        ["it gives up a tier in use"] = (new Reshaped("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
-        ["it gives up unused tiers"] = (new Reshaped("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
+        ["it gives up a tier in use"] = (new ReshapeFixture("*1:md>mh *2:w").Shard("a1 b1", tier: SlotRoles.Warm), "Drain a1"),
+        ["it gives up unused tiers"] = (new ReshapeFixture("*1:md>mh").Shard("a1 b1"), "ChangeRoles a1"),
 
         ["taken back with a record"] = (Same.Recorded("a2"), "EndDrain"),
         ["taken back with a filter"] = (Same.Filter(OursA2), "EndDrain"),
@@ -134,7 +134,7 @@ public sealed class ReshapeSituationTests
     [InlineData("a1 a2 b1 c1", "too-many-replicas", false)]
     public void Drain_AfterAHalt_StaysIfItCanFinish(string copies, string reason, bool stays)
     {
-        var cleaning = Tidying.AfterAHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
+        var cleaning = MarkCleanup.AfterAHalt(Drains.Shard(copies).View, [new(reason, "", "")]);
 
         Assert.Equal(stays ? null : ReshapeKind.EndDrain, cleaning?.Kind);
     }
@@ -161,7 +161,7 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Master_WhoseHeirIsNoMasterYet_MayNotLeave()
     {
-        var cluster = new Reshaped("a1:md b1:md c1:md> c2:d>md");
+        var cluster = new ReshapeFixture("a1:md b1:md c1:md> c2:d>md");
 
         var finding = ReshapeRules.Check(cluster.View, cluster.Slots("c1"));
 
@@ -171,7 +171,7 @@ public sealed class ReshapeSituationTests
     [Fact]
     public void Slot_ThatStaysAndKeepsItsVote_IsNotHeldForVotersOrOnlyCopies()
     {
-        var cluster = new Reshaped("*1:md>mh").Voters("a1");
+        var cluster = new ReshapeFixture("*1:md>mh").Voters("a1");
 
         Assert.Null(ReshapeRules.Check(cluster.View, cluster.Slots("a1")));
         Assert.Equal("green", ReshapeRules.Check(cluster.Shard("-").View, cluster.Slots("a1"))?.Name);
@@ -194,7 +194,7 @@ public sealed class ReshapeSituationTests
     [InlineData("a1:md>m", false, 60)]
     public void Restart_OfASlotDeclaredWithoutData_WaitsForTheBalancerIfItHasClients(string slot, bool isBalanced, int seconds)
     {
-        var view = new Reshaped(slot).View;
+        var view = new ReshapeFixture(slot).View;
         var goal = new Goal("q", [view.Goal.Slots[0] with { IsBalanced = isBalanced }]);
 
         var roll = new RollView(view.Slots.Observation, goal, new Policy { BalancerDrain = TimeSpan.FromSeconds(60) });
@@ -218,7 +218,7 @@ public sealed class ReshapeSituationTests
         Assert.Contains("a1 holds shard copies again", Against(LosesData.Shard("a1 b1"))?.Text);
         Assert.Null(Against(LosesData.Shard("a2 b1")));
 
-        static Finding? Against(Reshaped cluster) =>
+        static Finding? Against(ReshapeFixture cluster) =>
             InnerRoll.AgainstStop(cluster.View, cluster.Shape.Goal, cluster.View.Slots.Observation, cluster.Slots("a1"));
     }
 }

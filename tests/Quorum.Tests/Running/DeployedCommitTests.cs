@@ -123,7 +123,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.False(unknown.Commit.IsNewerThan(new(_folder.Path)));
 
         static bool IsOlder(DeployedCommit commit, string root) =>
-            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy)?.What.Contains("is older than") == true;
+            Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy)?.What.Contains("is older than") == true;
     }
 
     [Fact]
@@ -189,7 +189,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.False(IsTrusted(ofMain with { EditedIn = "elsewhere" }, Theirs));
 
         static bool IsTrusted(DeployedCommit commit, string root) =>
-            Gap.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
+            Divergence.Between(commit, root, isMainsWorkflow: true, Advice.Deploy) is null;
     }
 
     [Fact]
@@ -197,7 +197,7 @@ public sealed class DeployedCommitTests : IDisposable
         Assert.Contains("is older than", WhyUnknown(new(new DatedCommit(new('a', 40), long.MaxValue)), Ours), StringComparison.Ordinal);
 
     private static string? WhyUnknown(DeployedCommit deployed, string root) =>
-        Gap.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.What;
+        Divergence.Between(deployed, root, isMainsWorkflow: false, Advice.Deploy)?.What;
 
     private static void Run(string folder, params string[] arguments) => Assert.Equal(0, Git.Run(folder, arguments));
 

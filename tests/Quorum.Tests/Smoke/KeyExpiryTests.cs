@@ -18,7 +18,7 @@ public sealed class KeyExpiryTests
     [InlineData(9, 9, "expired on 2027-01-10")]
     public void Key_OnADayOfItsLife_IsWarnedOfInTime(int? life, int day, string? words)
     {
-        var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [KeyChoice.Field] = "true" };
+        var metadata = new JsonObject { [ClusterAccounts.AccountKey] = "shop", [ApiKeySetting.Field] = "true" };
         var expiration = life is null ? (long?)null : Made.AddDays(life.Value).ToUnixTimeMilliseconds();
         var key = new ApiKeyInfo("id", "elastic", Made.ToUnixTimeMilliseconds(), Invalidated: false, "shop-a", expiration, metadata);
 
@@ -37,11 +37,11 @@ public sealed class KeyExpiryTests
         string[] pieces = ["true", "no", "d", "0", "9", "36", "-", "+", " ", "D", "٣", "99999999999", ""];
         var random = new Random(1);
         var choices = Enumerable.Range(0, 5000)
-            .Select(_ => KeyChoice.Parse(string.Concat(random.GetItems(pieces, random.Next(4)))))
-            .OfType<KeyChoice>().ToList();
+            .Select(_ => ApiKeySetting.Parse(string.Concat(random.GetItems(pieces, random.Next(4)))))
+            .OfType<ApiKeySetting>().ToList();
 
-        Assert.Contains(new KeyChoice(IsWanted: true, 36), choices);
-        Assert.All(choices, choice => Assert.Equal(choice, KeyChoice.Parse($"{choice}")));
+        Assert.Contains(new ApiKeySetting(IsWanted: true, 36), choices);
+        Assert.All(choices, choice => Assert.Equal(choice, ApiKeySetting.Parse($"{choice}")));
         Assert.All(choices, choice => Assert.InRange(choice.Days ?? 1, 1, 3650));
     }
 }

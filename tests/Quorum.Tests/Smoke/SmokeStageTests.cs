@@ -79,7 +79,7 @@ public sealed class SmokeStageTests
     {
         using var http = new HttpClient();
         var clock = new ManualClock();
-        var client = new ElasticsearchClient(http, [ScriptedNode.Nobody()], Patient.Client with { Rounds = 1 }, clock);
+        var client = new ElasticsearchClient(http, [ScriptedNode.Nobody()], LongTimeouts.Client with { Rounds = 1 }, clock);
         var seen = new List<StageProgress>();
         var result = await new SmokeStage(client, clock, client).TestAsync(
             Healthy.Expected, () => Task.FromResult(Healthy.Expected), new SynchronousProgress<StageProgress>(seen.Add), default);

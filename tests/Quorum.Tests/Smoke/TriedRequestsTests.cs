@@ -12,7 +12,8 @@ public sealed class TriedRequestsTests
     {
         using var http = new HttpClient();
         var node = new Uri("http://127.0.0.1:1");
-        var writer = new ProofWriter(1, [new ElasticsearchClient(http, [node], Patient.Client)], ["proof"], new(), SystemClock.Instance);
+        var writer =
+            new ProofWriter(1, [new ElasticsearchClient(http, [node], LongTimeouts.Client)], ["proof"], new(), SystemClock.Instance);
 
         writer.Replay(1, null);
         writer.Replay(2, Failure(HttpStatusCode.ServiceUnavailable));

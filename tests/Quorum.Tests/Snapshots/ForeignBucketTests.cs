@@ -15,7 +15,7 @@ public sealed class ForeignBucketTests
         403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>", "the versioning of bucket acme could not be read")]
     public async Task Check_OfTheVersions_PassesOnlyWhenTheyAreKept(int status, string answer, string? error)
     {
-        using var s3 = SdkOver.S3(new StubHandler(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));
+        using var s3 = StubbedSdk.S3(new StubHandler(_ => new((HttpStatusCode)status) { Content = new StringContent(answer) }));
 
         var reading = await BackupCheck.JudgeAsync(new(s3, "acme"), "acme", default);
 
@@ -26,7 +26,7 @@ public sealed class ForeignBucketTests
     [Fact]
     public async Task Folders_OfACluster_AreThoseWithARepository()
     {
-        using var s3 = SdkOver.S3(new StubHandler(request => new() { Content = new StringContent(Listing(request.RequestUri!.Query)) }));
+        using var s3 = StubbedSdk.S3(new StubHandler(request => new() { Content = new StringContent(Listing(request.RequestUri!.Query)) }));
 
         var found = await new ForeignBucket(s3, "acme").RepositoriesInAsync("prod", default);
 

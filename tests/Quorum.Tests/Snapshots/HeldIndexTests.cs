@@ -43,7 +43,7 @@ public sealed class HeldIndexTests
     [InlineData("complete")]
     public void WriteIndex_OlderThanTheRetention_BeginsAgainWithoutADate(string action)
     {
-        var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Place = SeriesPlace.WriteIndex };
+        var index = Held("cpu-1", new("hot", action, DaysAgo(40))) with { Place = SeriesPosition.WriteIndex };
 
         Assert.Equal((true, false), (index.LosesProgress, index.LosesPolicy));
         Assert.Null(index.Release()[IlmSettings.Origin]);
@@ -81,7 +81,7 @@ public sealed class HeldIndexTests
         return new(new(name, settings), progress, Now)
         {
             Phases = JsonNode.Parse(Phases),
-            Place = SeriesPlace.RolledOver,
+            Place = SeriesPosition.RolledOver,
             IsInStream = true,
         };
     }

@@ -56,7 +56,7 @@ public sealed class IndexRepairTests
     {
         var refill = isTouched ? Begun("") : new("books", "nightly", [1]);
         await _store.SaveAsync(refill with { Emptied = [1] }, default);
-        _snapshots.Add(new { snapshot = new Scratch(Site(), "books").ProvedSnapshot, state = "SUCCESS" });
+        _snapshots.Add(new { snapshot = new RepairWorkspace(Site(), "books").ProvedSnapshot, state = "SUCCESS" });
 
         await Repair("copy").CleanUpAsync(keepsRefill, default);
 
@@ -216,7 +216,7 @@ public sealed class IndexRepairTests
         return new() { Content = new StringContent(JsonSerializer.Serialize(answer)) };
     }
 
-    private static OpenRepair Begun(string was) =>
+    private static UnfinishedRepair Begun(string was) =>
         new("books", "nightly", [1]) { Before = new("first", null, was.Contains("closed"), was.Contains("blocked")) };
 
     private static bool IsAmong(object snapshot, string names) =>
@@ -288,9 +288,9 @@ public sealed class IndexRepairTests
 
     private DamagedIndex Damaged() => new("books", 2, Has("all-lost") ? [0, 1] : [1], RestorePlanTests.Taken);
 
-    private RepairSite Site()
+    private RepairContext Site()
     {
-        var client = new ElasticsearchClient(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
         var seen = RestorePlanTests.Site("books", Has("9.2") ? "9.2.0" : "8.17.2");
         return new(client, seen, "prod", Has("slot-away") ? ["a", "b"] : ["a"], new ManualClock { DelayFactor = 100 });
     }

@@ -15,7 +15,7 @@ public sealed class IndexRestoreTests
     private readonly List<string> _shards = ["other 0 p UNASSIGNED x"];
     private string _settings = "{}";
 
-    private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], Patient.Client);
+    private ElasticsearchClient Client => new(new(new StubHandler(RespondAsync)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
 
     private static SynchronousProgress<StageProgress> Quiet => new(_ => { });
 

@@ -69,7 +69,7 @@ public sealed class RepairPartsTests
     [Fact]
     public void RepairRecord_WithAnyPartCutOut_IsReadOrEmpty()
     {
-        var repair = new OpenRepair("books", "nightly", [1]) { Before = new("u", null, true, false) };
+        var repair = new UnfinishedRepair("books", "nightly", [1]) { Before = new("u", null, true, false) };
         var text = $"{new RepairRecord("uuid", [repair])}";
         Assert.Equal(text, $"{RepairRecord.Parse(text, "uuid")}");
         Assert.Empty(RepairRecord.Parse(text, "another").Open);
@@ -163,9 +163,9 @@ public sealed class RepairPartsTests
     private static FoundDocument Document(string source, string id = "1", long version = 100) =>
         new(id, Source: JsonSerializer.Deserialize<JsonElement>(source)) { Version = version };
 
-    private static ContentSum Sum(bool allowsRounding, params FoundDocument[] documents)
+    private static ContentChecksum Sum(bool allowsRounding, params FoundDocument[] documents)
     {
-        var sum = new ContentSum(allowsRounding);
+        var sum = new ContentChecksum(allowsRounding);
         foreach (var document in documents) sum.Add(document);
         return sum;
     }

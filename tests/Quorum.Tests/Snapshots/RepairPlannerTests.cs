@@ -305,8 +305,8 @@ public sealed class RepairPlannerTests
 
     private Task<RepairPlan> PlanAsync(string? named = null)
     {
-        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
-        var site = new RepairSite(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
+        var site = new RepairContext(client, _seen, "prod", [_slot], SystemClock.Instance) { ByCommands = _byCommands };
         var indices = _record.Open.Select(repair => repair.Index).Prepend("books").Distinct();
         return new RepairPlanner(site, _record, new(client, "quorum", [.. _snapshots]), named).PlanAsync(indices, default);
     }

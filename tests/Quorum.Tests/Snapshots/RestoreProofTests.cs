@@ -14,7 +14,7 @@ public sealed class RestoreProofTests
     [Fact]
     public async Task Indices_BeyondTheLimitOfOneRestore_AreOnlyCountedUnlessTheSnapshotHasTheirChecksum()
     {
-        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
         var checksum = SnapshotChecksums.Text(await IndexDigest.ReadAsync(client, "d", default));
         var notes = new JsonObject { [ElasticsearchClient.NotesKey] = new JsonObject { ["d"] = checksum } };
         var snapshot = RestorePlanTests.Taken with { Indices = [.. Documents.Keys], DataStreams = [], Metadata = notes };

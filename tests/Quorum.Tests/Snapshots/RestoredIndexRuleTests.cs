@@ -70,7 +70,7 @@ public sealed class RestoredIndexRuleTests
     [InlineData("RolledOver", 30, "IsDeleted")]
     public void Policy_OfARestoredIndex_IsReadByItsAgeAndItsPlace(string place, int days, string fate)
     {
-        var found = LifecycleRule.FateOf(Enum.Parse<SeriesPlace>(place), JsonNode.Parse(Phases), TimeSpan.FromDays(days));
+        var found = LifecycleRule.FateOf(Enum.Parse<SeriesPosition>(place), JsonNode.Parse(Phases), TimeSpan.FromDays(days));
 
         Assert.Equal(fate, $"{found}");
     }

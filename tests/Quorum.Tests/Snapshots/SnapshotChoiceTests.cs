@@ -69,7 +69,7 @@ public sealed class SnapshotChoiceTests
         var expected = history.Taken.FindLast(each => each.IsOwnWhole || HasAllOfToday(each));
         Assert.Equal(expected?.Content.Snapshot, newest?.Snapshot);
 
-        bool HasAllOfToday(Taken each) =>
+        bool HasAllOfToday(TakenSnapshot each) =>
             each.Kind is Kind.TeamsWhole or Kind.TeamsPartWithState
             && each.Holds.Count > 0
             && each.Holds.IsSupersetOf(history.Live);
@@ -215,7 +215,7 @@ public sealed class SnapshotChoiceTests
         return history;
     }
 
-    private static Taken Take(Kind kind, int hour, string[] live)
+    private static TakenSnapshot Take(Kind kind, int hour, string[] live)
     {
         var stamp = string.Create(CultureInfo.InvariantCulture, $"20270131-{hour:000000}-000");
         string[] holds = kind switch
@@ -256,7 +256,7 @@ public sealed class SnapshotChoiceTests
     private static string IndexOf(string name) => name == Stream ? Backing : name;
 
     /// <param name="Holds">The indices and data streams for which the snapshot has every shard.</param>
-    private sealed record Taken(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
+    private sealed record TakenSnapshot(Kind Kind, SnapshotContent Content, HashSet<string> Holds)
     {
         public bool IsOwnWhole => Kind is Kind.Nightly or Kind.Manual;
 
@@ -268,11 +268,11 @@ public sealed class SnapshotChoiceTests
         };
     }
 
-    private sealed record History(List<Taken> Taken, HashSet<string> Live)
+    private sealed record History(List<TakenSnapshot> Taken, HashSet<string> Live)
     {
         public List<SnapshotContent> All => [.. Taken.Select(each => each.Content)];
 
-        public Taken Find(RestorePart part) => Taken.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
+        public TakenSnapshot Find(RestorePart part) => Taken.Single(each => each.Content.Snapshot == part.Snapshot.Snapshot);
 
         /// <summary>
         /// Returns the newest snapshot that contains the index. Drill and undo snapshots count only if no other snapshot contains it.

@@ -95,9 +95,9 @@ public sealed class DiagnosisTests
     {
         const string empty = "master not discovered yet, this node has not previously joined a bootstrapped cluster";
 
-        Assert.True(JoinTrouble.Read([empty]).IsEmpty);
-        Assert.Equal(new(false, null, false, null), JoinTrouble.Read([empty, "master node changed {previous [], current [{es-b1}]}"]));
-        var refused = JoinTrouble.Read(["This node previously joined a cluster with UUID [a-B_1] and is"]);
+        Assert.True(JoinFailure.Read([empty]).IsEmpty);
+        Assert.Equal(new(false, null, false, null), JoinFailure.Read([empty, "master node changed {previous [], current [{es-b1}]}"]));
+        var refused = JoinFailure.Read(["This node previously joined a cluster with UUID [a-B_1] and is"]);
         Assert.Equal((true, "a-B_1"), (refused.FindsNoMaster, refused.DataOf));
     }
 

@@ -35,7 +35,7 @@ public sealed class VerifyCheckTests
         Upgrade = "8.16.6 → 8.17.2",
         Repositories = Reading.List("quorum"),
         BackupBucket = "acme-backups keeps the versions of deleted files",
-        AlarmMails = new AlarmAudience(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
+        AlarmMails = new AlarmRecipients(["Ann@example.org"], [new("ann@example.org", true), new("gone@example.org", false)]),
     };
 
     private static readonly Fault[] Faults =
@@ -51,9 +51,9 @@ public sealed class VerifyCheckTests
             "expired",
             f => f with { Caller = new Failed("ExpiredTokenException: The token is expired") }),
         new("a mail that nobody opened", "alarm-mails", "ann@example.org has not confirmed",
-            f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("ann@example.org", false)]) }),
+            f => f with { AlarmMails = new AlarmRecipients(["ann@example.org"], [new("ann@example.org", false)]) }),
         new("somebody who unsubscribed", "alarm-mails", "ann@example.org is not subscribed",
-            f => f with { AlarmMails = new AlarmAudience(["ann@example.org"], [new("bob@example.org", true)]) }),
+            f => f with { AlarmMails = new AlarmRecipients(["ann@example.org"], [new("bob@example.org", true)]) }),
         new("a backup bucket without versions", "backup-bucket", "versioning is off",
             f => f with { BackupBucket = new Failed("versioning is off in acme-backups") }),
         new("the root user", "not-root", "root user", f => f with { CallerArn = "arn:aws:iam::000000000000:root" }),

@@ -25,7 +25,7 @@ public sealed class PublishedTableTests
     public void Table_OfTheResults_HasEachPointOfBenchAndOnlyItsRows()
     {
         var lines = new PublishedTable(File.ReadAllText(Path.Combine(Bench, "results.md"))).Lines;
-        var points = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "Points.cs")), """\["([a-z-]+)"\] = (\w+)""");
+        var points = Regex.Matches(File.ReadAllText(Path.Combine(Bench, "AllBenchmarks.cs")), """\["([a-z-]+)"\] = (\w+)""");
 
         Assert.NotEmpty(points);
         Assert.Equal(points.Select(point => point.Groups[1].Value), lines.Select(point => point.Key));

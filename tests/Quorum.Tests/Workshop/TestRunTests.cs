@@ -128,8 +128,8 @@ public sealed class TestRunTests
 
         var passed = reader.Read("""{"$type":"test-passed","TestCaseUniqueID":"1","ExecutionTime":0.5}""");
 
-        Assert.True(passed is { Name: "A.Plain", End: TestEnd.Passed, Seconds: 0.5 });
-        Assert.True(Assert.Single(reader.Missing) is { Name: "A.Other", End: TestEnd.Failed });
+        Assert.True(passed is { Name: "A.Plain", End: TestOutcome.Passed, Seconds: 0.5 });
+        Assert.True(Assert.Single(reader.Missing) is { Name: "A.Other", End: TestOutcome.Failed });
     }
 
     [Fact]
@@ -143,13 +143,13 @@ public sealed class TestRunTests
         Assert.Throws<StageException>(report.RequireSuccess);
         Assert.Throws<StageException>(report.RequireNoneSkipped);
 
-        static TestResult Skip(string name, string reason) => new(name, TestEnd.Skipped, reason);
+        static TestResult Skip(string name, string reason) => new(name, TestOutcome.Skipped, reason);
     }
 
     [Fact]
     public void Report_OfAPropertyInSeveralTests_AddsItsCasesUp()
     {
-        var first = new TestResult("Law.A", TestEnd.Passed) { Output = "[COUNT] 12 points\n" };
+        var first = new TestResult("Law.A", TestOutcome.Passed) { Output = "[COUNT] 12 points\n" };
         var report = new TestReport([first, first with { Output = "a line\n[COUNT] 30 points\n" }]);
 
         Assert.Equal(["Ran 42 points"], report.CaseCounts());

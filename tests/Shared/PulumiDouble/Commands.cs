@@ -99,7 +99,8 @@ internal sealed class Commands(string buckets, LocalAccessKey administrator, str
     private async Task EngineAsync(bool writes, Func<EmbeddedEngine, Task> command)
     {
         await UnlockSecretsAsync(await state.ReadAsync(Stack));
-        using var engine = new EmbeddedEngine(Settings, writes, new(Settings, new(new Death(administrator))), SystemClock.Instance);
+        using var engine =
+            new EmbeddedEngine(Settings, writes, new(Settings, new(new SimulatedCrash(administrator))), SystemClock.Instance);
         await engine.ConfigureAsync(Config, default);
         try
         {

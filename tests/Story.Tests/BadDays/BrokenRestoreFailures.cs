@@ -5,7 +5,7 @@ using Quorum.Elasticsearch;
 using Quorum.Snapshots;
 using static Quorum.Stories.BadDays.LostShardFailures;
 using static Quorum.Stories.BadDays.WatchedIndex;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 
@@ -125,7 +125,7 @@ internal static class BrokenRestoreFailures
             return;
         }
 
-        throw new PromiseBrokenException("a client could write in the middle of the refill");
+        throw new GuaranteeViolatedException("a client could write in the middle of the refill");
     }
 
     private static async Task<string> SnapshotOfNotesAsync(Lab lab)

@@ -1,6 +1,6 @@
 using Quorum.Rollout;
 using Quorum.Stories.Outages;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 
@@ -106,7 +106,7 @@ internal static class ClusterFailures
         },
         new("volume-damaged", "a slot's volume does not mount on its next instance", async lab =>
         {
-            new StruckSlot(lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+            new AffectedSlot(lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
             await lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
             await lab.UntilAlarmAsync("es-c1/volume", "ALARM");
         })

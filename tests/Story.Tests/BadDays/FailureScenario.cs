@@ -1,11 +1,12 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 
 /// <summary>
-/// A failure scenario. <paramref name="SetUp"/> breaks a healthy cluster, and a <see cref="Follower"/> then follows the printed advice.
+/// A failure scenario. <paramref name="SetUp"/> breaks a healthy cluster,
+/// and a <see cref="SimulatedOperator"/> then follows the printed advice.
 /// Afterwards the cluster must be green, have all its documents and have no leftovers.
 /// </summary>
 /// <remarks>Every public static <c>FailureScenario[]</c> field in this project is found by reflection, so new scenarios need no
@@ -72,7 +73,7 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
     public Func<Lab, Task>? Afterwards { get; init; }
 
     /// <returns>The commands that the follower ran, and the cluster's final state.</returns>
-    /// <exception cref="PromiseBrokenException">The scenario failed. The message includes all output.</exception>
+    /// <exception cref="GuaranteeViolatedException">The scenario failed. The message includes all output.</exception>
     /// <remarks>The output is saved in <c>artifacts/bad-days</c>.</remarks>
     public async Task<string> RunAsync(Lab lab)
     {
@@ -81,14 +82,14 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
         {
             await SetUp(lab);
             await RequireTroubleAsync(lab, isThere: true);
-            var followed = await new Follower(lab, this).FollowAsync();
+            var followed = await new SimulatedOperator(lab, this).FollowAsync();
             await RequireGoodEndAsync(lab);
             await RequireTroubleAsync(lab, isThere: false);
             return $"{string.Join(" → ", followed)}: green, {Documents.Sum(index => index.Count)} documents";
         }
         catch (Exception broken)
         {
-            throw new PromiseBrokenException($"{(broken is PromiseBrokenException ? broken.Message : broken)}\n{lab.Printed}");
+            throw new GuaranteeViolatedException($"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n{lab.Printed}");
         }
         finally
         {
@@ -101,7 +102,7 @@ internal sealed record FailureScenario(string Name, string Story, Func<Lab, Task
     {
         if (Runbook is null) return;
 
-        var hasTrouble = RunbookTroubles.ByRunbook[Runbook];
+        var hasTrouble = RunbookSymptoms.ByRunbook[Runbook];
         var wrong = isThere ? "the set-up did not cause" : "the advice did not fix";
         Require(await hasTrouble(lab) == isThere, $"{wrong} the problem of the runbook {Runbook}");
     }

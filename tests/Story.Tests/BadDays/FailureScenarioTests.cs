@@ -16,7 +16,7 @@ public sealed class FailureScenarioTests
     public async Task Scenario_FollowedAsPrinted_EndsGreenWithItsDocuments(string name)
     {
         var day = Named(name);
-        await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? Place.Memory : Place.Process);
+        await using var lab = await Lab.OpenAsync(day.Shape, day.NeedsProcess is null ? LabMode.Memory : LabMode.Process);
 
         await day.RunAsync(lab);
     }
@@ -31,9 +31,9 @@ public sealed class FailureScenarioTests
     [Fact]
     public async Task Symptoms_OfTheRunbooks_AreNotSeenOnAHealthyCluster()
     {
-        await using var lab = await Lab.OpenAsync(Shape.Settled, Place.Memory);
+        await using var lab = await Lab.OpenAsync(Shape.Settled, LabMode.Memory);
 
-        foreach (var (runbook, hasTrouble) in RunbookTroubles.ByRunbook) Assert.False(await hasTrouble(lab), runbook);
+        foreach (var (runbook, hasTrouble) in RunbookSymptoms.ByRunbook) Assert.False(await hasTrouble(lab), runbook);
     }
 
     [Theory]

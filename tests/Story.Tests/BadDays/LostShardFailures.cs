@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Quorum.Elasticsearch;
 using static Quorum.Stories.BadDays.WatchedIndex;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 

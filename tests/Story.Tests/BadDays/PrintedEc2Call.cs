@@ -24,7 +24,7 @@ internal static partial class PrintedEc2Call
                 aws.Ec2.DetachVolumeAsync(new() { VolumeId = volume, Force = force is ["--force"] }),
             ("delete-tags", ["--tags", var tag, "--resources", .. var volumes]) =>
                 aws.Ec2.DeleteTagsAsync(new() { Resources = [.. volumes], Tags = [new(tag["Key=".Length..])] }),
-            _ => throw new PromiseBrokenException($"the lab does not know this command: {line}"),
+            _ => throw new GuaranteeViolatedException($"the lab does not know this command: {line}"),
         };
         await call;
     }

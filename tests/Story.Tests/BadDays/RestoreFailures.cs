@@ -2,7 +2,7 @@ using Quorum.Elasticsearch;
 using Quorum.Pipeline;
 using Quorum.Rollout;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 

@@ -5,7 +5,7 @@ using Quorum.Clients.Access;
 using Quorum.Kibana;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays;
 

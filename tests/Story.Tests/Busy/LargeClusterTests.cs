@@ -120,7 +120,7 @@ public sealed class LargeClusterTests
         Assert.Contains($"{indices} indices counted only", lab.Printed.ReplaceLineEndings(" "));
     }
 
-    private static async Task<List<Exchanged>> MeterAsync(Lab lab, string command)
+    private static async Task<List<RecordedExchange>> MeterAsync(Lab lab, string command)
     {
         var all = lab.Conditions.Exchanges = [];
         await lab.MustAsync(command);

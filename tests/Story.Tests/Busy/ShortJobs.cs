@@ -26,7 +26,7 @@ internal sealed class ShortJobs(Lab lab, ulong seed)
         {
             var before = RunningSlots();
             var end = lab.Clock.Now + needed + spare;
-            var watch = new RunWatch { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
+            var watch = new RunHooks { Variables = { ["QUORUM_JOB_ENDS"] = $"{end.ToUnixTimeSeconds()}" } };
             var run = await lab.RunAsync(PrintedAdvice.Words(command), watch);
             Assert.True(lab.Clock.Now < end, $"job {Jobs} went on for {lab.Clock.Now - end} after its end:\n{run.Output}");
             if (run.Succeeded) return run;
@@ -37,7 +37,7 @@ internal sealed class ShortJobs(Lab lab, ulong seed)
             needed = Margin + Restart;
         }
 
-        throw new PromiseBrokenException($"{MostJobs} jobs did not finish {command}:\n{lab.Printed}");
+        throw new GuaranteeViolatedException($"{MostJobs} jobs did not finish {command}:\n{lab.Printed}");
     }
 
     private List<string> RunningSlots() =>

@@ -179,7 +179,7 @@ public sealed class TeamSettingsTests : LabScenario
     {
         Lab.Set("NodeGroups", WithoutOld);
         var isWaiting = false;
-        var watch = new RunWatch { CtrlC = ctrlC, Printed = text => isWaiting |= text.Contains("left on") };
+        var watch = new RunHooks { CtrlC = ctrlC, Printed = text => isWaiting |= text.Contains("left on") };
         var deploying = Lab.RunAsync(Deploy.Split(' '), watch);
         await Lab.UntilAsync(() => Task.FromResult(isWaiting || deploying.IsCompleted));
         return deploying;

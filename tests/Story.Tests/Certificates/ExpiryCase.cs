@@ -7,7 +7,7 @@ using Quorum.Stories.BadDays;
 using Quorum.Stories.Interruptions;
 using Quorum.Stories.Interruptions.Ends;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Certificates;
 
@@ -45,13 +45,13 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     /// <summary>The CAs that the simulated application trusts. It reloads them only when Quorum advises a restart.</summary>
     private string _application = "";
 
-    public List<(Point Point, Expiry Expiry)> Histories { get; private set; } = [];
+    public List<(InterruptionPoint Point, Expiry Expiry)> Histories { get; private set; } = [];
 
     private SecretNames Names => new(lab.Settings.ParameterPath, Lab.ClusterName);
 
-    private string Published => Origin.ParametersOf(lab)[Names.TrustedCas];
+    private string Published => InitialState.ParametersOf(lab)[Names.TrustedCas];
 
-    private TlsState State => TlsState.Parse(Origin.ParametersOf(lab)[Names.TlsState]);
+    private TlsState State => TlsState.Parse(InitialState.ParametersOf(lab)[Names.TlsState]);
 
     /// <summary>Runs the command once with valid certificates, to record its write calls.</summary>
     public static async Task<ExpiryCase> BeginAsync(Lab lab, ExpirySituation situation, bool hasCaKey)
@@ -69,8 +69,8 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         return trial;
     }
 
-    /// <exception cref="PromiseBrokenException">The property is violated.</exception>
-    public async Task CheckAsync(Point point, Expiry expiry)
+    /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
+    public async Task CheckAsync(InterruptionPoint point, Expiry expiry)
     {
         await lab.RestoreAsync(start);
         _newest.Clear();
@@ -112,11 +112,11 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
 
         var points = runner.Writes.Index()
             .Where(each => Matters(each.Item))
-            .Select((each, number) => new Point(number + 1, each.Index, each.Item, IsWritten: true));
+            .Select((each, number) => new InterruptionPoint(number + 1, each.Index, each.Item, IsWritten: true));
         Histories = [.. from point in points from expiry in Enum.GetValues<Expiry>() select (point, expiry)];
     }
 
-    private async Task RunAcrossTheExpiryAsync(Point point)
+    private async Task RunAcrossTheExpiryAsync(InterruptionPoint point)
     {
         var before = ends - _times[point.Place] - lab.Clock.Now;
         if (before > TimeSpan.FromMinutes(1)) await lab.PassAsync(before - TimeSpan.FromMinutes(1));
@@ -126,7 +126,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
         await lab.PassAsync(Left);
     }
 
-    private async Task DieAndWaitAsync(Point point, TimeSpan time)
+    private async Task DieAndWaitAsync(InterruptionPoint point, TimeSpan time)
     {
         var runner = new Runner(point.Place, isWritten: true) { BeforeEachWrite = WatchNodes };
         await runner.RunAsync(() => lab.RunAsync(situation.Command));
@@ -136,7 +136,7 @@ internal sealed class ExpiryCase(Lab lab, ExpirySituation situation, SavedState 
     private Task FollowAsync()
     {
         var day = new FailureScenario(situation.Name, situation.Command, situation.SetUp) { ByHand = situation.ByHand };
-        return new Follower(lab, day) { Run = RunAsync }.FollowAsync();
+        return new SimulatedOperator(lab, day) { Run = RunAsync }.FollowAsync();
     }
 
     private async Task<LabRun> RunAsync(string command)

@@ -48,7 +48,9 @@ public sealed class ExpiryPropertyTests
             .Where(each => each is { Expiry: Expiry.Afterwards, Point.Write.StopsANode: true }).Skip(1).Take(1));
 
     private static async Task RequireAsync(
-        string name, bool hasCaKey, Func<IEnumerable<(Point Point, Expiry Expiry)>, IEnumerable<(Point Point, Expiry Expiry)>> choose)
+        string name,
+        bool hasCaKey,
+        Func<IEnumerable<(InterruptionPoint Point, Expiry Expiry)>, IEnumerable<(InterruptionPoint Point, Expiry Expiry)>> choose)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
         var trial = await ExpiryCase.BeginAsync(lab, ExpirySituation.All.Single(each => each.Name == name), hasCaKey);
@@ -61,7 +63,7 @@ public sealed class ExpiryPropertyTests
             var failure = await Record.ExceptionAsync(() => trial.CheckAsync(point, expiry));
             if (failure is null) continue;
 
-            var why = failure is PromiseBrokenException ? failure.Message : $"{failure}";
+            var why = failure is GuaranteeViolatedException ? failure.Message : $"{failure}";
             var printed = failures.Count < ShownFailures ? $"\n{lab.Printed}" : "";
             failures.Add($"{expiry} at write {point.Number}, {point.Write.Name}: {why}{printed}\n");
         }

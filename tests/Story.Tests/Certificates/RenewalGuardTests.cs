@@ -87,7 +87,7 @@ public sealed class RenewalGuardTests : LabScenario
         await store.WriteAsync(names.TrustedCas, both, overwrite: true, Lab.Cancellation);
         await store.WriteAsync(names.TlsState, new TlsState(2, 1, step).ToText(), overwrite: true, Lab.Cancellation);
 
-        Assert.Equal(CertificateLife.AllOf(both)[signer], (await LivesAsync()).Ca);
+        Assert.Equal(CertificateValidity.AllOf(both)[signer], (await LivesAsync()).Ca);
         return true;
     });
 
@@ -153,7 +153,7 @@ public sealed class RenewalGuardTests : LabScenario
     {
         await DeleteAsync(names => [names.CurrentCa]);
         var (lives, now) = (await LivesAsync(), Lab.Clock.Now);
-        var valid = new Signing(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
+        var valid = new SigningDates(now - (100 * Day), Ends: now + Day, FormerEnds: now - Day);
 
         Assert.Equal(Nothing, await RestoredAsync(lives with { Signed = valid }));
 
@@ -175,7 +175,7 @@ public sealed class RenewalGuardTests : LabScenario
         Assert.Equal(Nodes, await RenewedByAsync(RestoreAsync));
     }
 
-    private Task<Renewed> DeployAsync(CertificateRenewal renewal) =>
+    private Task<RenewalResult> DeployAsync(CertificateRenewal renewal) =>
         renewal.RenewWhatIsDueAsync(clientsRestarted: false, Lab.Cancellation);
 
     private async Task RestoreAsync(CertificateRenewal renewal) => await renewal.RestoreAsync(await LivesAsync(), Lab.Cancellation);

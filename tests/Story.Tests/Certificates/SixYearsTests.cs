@@ -111,7 +111,7 @@ public sealed class SixYearsTests(ITestOutputHelper output) : LabScenario
             await Lab.MustAsync("StartSlots");
         }
 
-        var followed = await new Follower(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAsync();
+        var followed = await new SimulatedOperator(Lab, new("away", "nobody has looked", _ => Task.CompletedTask)).FollowAsync();
         output.WriteLine($"day {day}: {string.Join(" → ", followed)}");
 
         if (Lab.Printed.Contains("restart the applications", StringComparison.Ordinal)) await RestartApplicationAsync();

@@ -8,9 +8,9 @@ public abstract class CheckoutScenario : LabScenario
 {
     protected const string Config = "images/elasticsearch/config", Words = $"{Config}/words.txt";
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    internal Crew Crew => new(Lab);
+    internal SimulatedTeam Crew => new(Lab);
 
     internal static void AssertRefused(LabRun run, params string[] texts)
     {

@@ -52,7 +52,7 @@ public sealed class DeployedAsCommitTests : CheckoutScenario
     public async Task Deploy_OfACompleteCheckout_CountsAsItsCommitUntilAFileDiffersUnseen(string layout)
     {
         Lab.Copy.Write(Words, "novel, book\n");
-        var address = new RunWatch { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
+        var address = new RunHooks { Variables = { ["DEPLOY_REGION"] = Lab.Settings.Region, ["SLOTS_PER_ZONE"] = "1" } };
         Lab.Set("DeployRegion", "ap-south-1");
         Arrange(layout);
         Lab.Git("add", "--all");

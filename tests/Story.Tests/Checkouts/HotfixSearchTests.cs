@@ -155,7 +155,7 @@ public sealed class HotfixSearchTests : CheckoutScenario
         int Below(int limit) => (int)(random.NextUInt64() % (ulong)limit);
     }
 
-    private RunWatch JobOn(string branch) => new()
+    private RunHooks JobOn(string branch) => new()
     {
         Variables =
         {

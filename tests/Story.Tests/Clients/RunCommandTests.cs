@@ -25,7 +25,7 @@ public sealed partial class RunCommandTests : LabScenario
         using var aws = new AwsClients(ssm);
         var seen = new HashSet<string>();
 
-        await CommandCalls.DeployAsync(ssm, new PatientClock(), _ => { }, Lab.Quiet);
+        await CommandCalls.DeployAsync(ssm, new SlowBatchingClock(), _ => { }, Lab.Quiet);
         var unchanged = await NewCommandsAsync("unchanged");
         Assert.True(unchanged.Count is > 0 and <= 20, string.Join('\n', unchanged.Select(command => command.Split('{')[0])));
 
@@ -40,7 +40,7 @@ public sealed partial class RunCommandTests : LabScenario
         await (await Lab.ClientAsync()).BulkCreateAsync("books", documents, default);
         await Lab.OnClusterAsync(
             (context, cluster) => new SnapshotCommand(SnapshotChecksums: true).RunOnAsync(context, cluster));
-        using (var context = new StageContext(ssm, new PatientClock()))
+        using (var context = new StageContext(ssm, new SlowBatchingClock()))
         {
             var drill = await new RestoreDrillCommand(null).RunOnAsync(context, await context.ReadClusterAsync(default));
             Assert.Contains("5000 documents, the same checksum", drill.Summary);
@@ -87,7 +87,7 @@ public sealed partial class RunCommandTests : LabScenario
     /// <summary>
     /// A clock that extends the wait for batching requests, because concurrent requests arrive further apart on a busy machine.
     /// </summary>
-    private sealed class PatientClock : IClock
+    private sealed class SlowBatchingClock : IClock
     {
         public DateTimeOffset Now => DateTimeOffset.UtcNow;
 

@@ -26,7 +26,7 @@ public sealed class StaleReadPropertyTests
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
         await lab.RestoreAsync(start);
-        var origin = await Origin.ReadAsync(lab);
+        var origin = await InitialState.ReadAsync(lab);
         var expected = await RunBothAsync();
 
         SeededRandom?[] chances = [null, new SeededRandom(SampleSeed.Value).Fork(name)];

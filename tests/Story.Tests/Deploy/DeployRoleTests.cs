@@ -43,7 +43,8 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
     /// <summary>A new call must be made in the run, so that it is checked too.</summary>
     [Fact]
     public void Requests_OfAWholeRun_AreOfEveryKindThatThePipelineMakes() => Assert.Equal(
-        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ObedienceTests, AccountFitTests and OutageRecoveryTests check these.
+        // SessionTunnelTests, ImageRetentionTests, AwsProfileTests, ComplianceTests,
+        // AccountCompatibilityTests and OutageRecoveryTests check these.
         // The embedded AWS has neither S3 nor KMS. The tests of the stack and of backups make their calls, and DescribeSnapshots.
         // PreviousZoneTests reads the connections of VPC endpoints as the deploy role.
         "AddTagsToResource BatchDeleteImage CreateTags DeleteObjects DeleteTags DescribeAccountAttributes DescribeAddresses "
@@ -214,7 +215,7 @@ public sealed class DeployRoleTests(DeployRoleTests.Run run) : IClassFixture<Dep
         public async ValueTask InitializeAsync()
         {
             Policies = await Policies.MakeAsync(Policies.Config);
-            await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+            await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
             using var requests = new SentRequests(lab.Settings.LocalEndpoint);
             var ssm = lab.Settings with { Access = "ssm" };
             var (first, _) = await lab.DeployAsync(ssm);

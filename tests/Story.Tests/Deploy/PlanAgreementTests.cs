@@ -45,7 +45,7 @@ public sealed class PlanAgreementTests
     public async Task Plan_InAnOutage_AgreesWithDeploy(string name)
     {
         await using var lab = await Lab.OpenAsync(Shape.Settled);
-        new StruckSlot(lab, "es-c1").Do(Outage.Named(name).Begin);
+        new AffectedSlot(lab, "es-c1").Do(Outage.Named(name).Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(5), lab.Cancellation);
 
         await AssertAgreementAsync(lab, $"outage-{name}");

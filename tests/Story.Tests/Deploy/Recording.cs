@@ -11,7 +11,7 @@ internal sealed class Recording(Lab lab, string name) : IDisposable
 {
     private readonly StringBuilder _printed = new(), _called = new();
 
-    public async Task<RecordedRun> RunAsync(string command, RunWatch? watch = null)
+    public async Task<RecordedRun> RunAsync(string command, RunHooks? watch = null)
     {
         var calls = lab.Conditions.Exchanges = [];
         var runner = new Runner();
@@ -32,4 +32,4 @@ internal sealed class Recording(Lab lab, string name) : IDisposable
     }
 }
 
-internal sealed record RecordedRun(bool Succeeded, string Output, IReadOnlyList<Exchanged> Calls, IReadOnlyList<Write> Writes);
+internal sealed record RecordedRun(bool Succeeded, string Output, IReadOnlyList<RecordedExchange> Calls, IReadOnlyList<Write> Writes);

@@ -27,7 +27,7 @@ public sealed class RunbookTests : LabScenario
         var page = new Page(Folder + "zone-lost.md");
         await Lab.FillAsync(Lab.Books, Lab.BookCount, replicas: 1);
 
-        new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Contains("no instance for es-c1", (await RunAsync("Status")).Output);
 
@@ -37,7 +37,7 @@ public sealed class RunbookTests : LabScenario
         Assert.Single(await Lab.InstancesAsync("running"), instance => instance.InstanceType == "m6a.large");
         await RunAsync("Smoke");
 
-        var slot = new StruckSlot(Lab, "es-c1");
+        var slot = new AffectedSlot(Lab, "es-c1");
         slot.Do(Outage.Named("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Lab.PutOption("zoneLetters", "a,b,d");

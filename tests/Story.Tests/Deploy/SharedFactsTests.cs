@@ -31,7 +31,7 @@ public sealed class SharedFactsTests : LabScenario
     [Fact]
     public async Task Guard_AfterAnotherRunHasDeployedJustBeforeTheLock_SeesThatDeployment()
     {
-        var crew = new Crew(Lab);
+        var crew = new SimulatedTeam(Lab);
 
         var deploy = await DeployAsync(after: "account: [OK]", () => crew.Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0")));
 
@@ -72,13 +72,13 @@ public sealed class SharedFactsTests : LabScenario
     }
 
     /// <summary>Returns the run's calls to AWS, except calls to APIs that only the embedded AWS has.</summary>
-    private static List<Exchanged> ToAws(RecordedRun run)
+    private static List<RecordedExchange> ToAws(RecordedRun run)
     {
         Assert.True(run.Succeeded, run.Output);
         return [.. run.Calls.Where(call => call.Node is null && !call.Call.Contains("/_quorum/", StringComparison.Ordinal))];
     }
 
-    private static string Repeated(List<Exchanged> calls)
+    private static string Repeated(List<RecordedExchange> calls)
     {
         Assert.NotEmpty(calls);
         return string.Join('\n', calls.CountBy(call => $"{call.Call} {call.Question}").Where(same => same.Value > 1));

@@ -63,8 +63,8 @@ public sealed class TakeOverTests : LabScenario
     public async Task Checkout_CopiedThenMovedThenUpdated_ContinuesWithItsDataAndLeavesTheOriginalAlone()
     {
         var original = Lab;
-        await using var copy = await Lab.OpenAsync(Shape.Empty, Place.Process);
-        await using var moved = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var copy = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
+        await using var moved = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await original.DeployAsync();
         await original.CreateIndexAsync(Index);
         await WriteAsync(original, "1");

@@ -15,8 +15,10 @@ namespace Quorum.Stories.Destroying;
 [NeedsProcess("Pulumi's CLI", Tier.Scheduled)]
 public sealed class SharedTearDownTests : LabScenario
 {
-    private const string First = Lab.ClusterName, Second = $"{First}-2", Options = $"{OnAws.Backend};loadBalancer=false;natGateways=one";
-    private const string OfOtherRegion = $"s3://{BackedUp.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";
+    private const string First = Lab.ClusterName,
+        Second = $"{First}-2",
+        Options = $"{FakeAwsAccount.Backend};loadBalancer=false;natGateways=one";
+    private const string OfOtherRegion = $"s3://{BackedUpCluster.Bucket}/{First}/000000000000-eu-west-1-uuid/index-0";
 
     /// <summary>The embedded AWS has no API for a bucket outside its stacks.</summary>
     private readonly List<string> _backups = [BackupOf(First), BackupOf(Second), OfOtherRegion];
@@ -26,7 +28,7 @@ public sealed class SharedTearDownTests : LabScenario
     {
         await Lab.MustAsync("LocalUp");
         using var aws = new AwsClients(Lab.Settings);
-        using var account = new OnAws(Lab);
+        using var account = new FakeAwsAccount(Lab);
         account.UseTheDouble();
         Lab.Set("InfraOptions", Options);
         Lab.Set("ClusterAccess", "ssm");
@@ -50,7 +52,7 @@ public sealed class SharedTearDownTests : LabScenario
         Assert.Equal([OfOtherRegion], _backups);
     }
 
-    private static string BackupOf(string cluster) => $"s3://{BackedUp.Bucket}/{cluster}/000000000000-eu-central-1-uuid/index-0";
+    private static string BackupOf(string cluster) => $"s3://{BackedUpCluster.Bucket}/{cluster}/000000000000-eu-central-1-uuid/index-0";
 
     private static async Task<List<string>> ContentsAsync(AwsClients aws)
     {
@@ -69,7 +71,7 @@ public sealed class SharedTearDownTests : LabScenario
 
     private async Task TearDownAsync(AwsClients aws, string cluster)
     {
-        Lab.Set("InfraOptions", $"{Options};backupBucket={BackedUp.Bucket}@eu-west-3");
+        Lab.Set("InfraOptions", $"{Options};backupBucket={BackedUpCluster.Bucket}@eu-west-3");
         var run = await Lab.MustAsync($"Destroy --confirm {cluster} --delete-data es-a1-data+es-b1-data+es-c1-data+snapshot-bucket");
         Lab.Set("InfraOptions", Options);
         TestContext.Current.TestOutputHelper!.WriteLine(run.Output);
@@ -93,6 +95,6 @@ public sealed class SharedTearDownTests : LabScenario
             aws.Ecr.BatchDeleteImageAsync(new() { RepositoryName = name, ImageIds = [new() { ImageTag = tag["imageTag=".Length..] }] }),
         ["s3", "rm", var folder, "--recursive", "--exclude", "*", "--include", var pattern] =>
             Task.FromResult(_backups.RemoveAll(key => FileSystemName.MatchesSimpleExpression(folder + pattern, key))),
-        _ => throw new PromiseBrokenException($"the lab does not know this command: {string.Join(' ', words)}"),
+        _ => throw new GuaranteeViolatedException($"the lab does not know this command: {string.Join(' ', words)}"),
     };
 }

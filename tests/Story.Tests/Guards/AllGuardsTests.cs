@@ -33,10 +33,10 @@ public sealed class AllGuardsTests
     public async Task Guard_OfAnAccount_RefusesPlanAndDeploy(string guard)
     {
         var danger = GuardCase.All.Single(each => each.Guard == guard);
-        await using var lab = await Lab.OpenAsync(Shape.Empty, Place.Process);
+        await using var lab = await Lab.OpenAsync(Shape.Empty, LabMode.Process);
         await lab.MustAsync("LocalUp");
         var embeddedAws = lab.Settings.LocalEndpoint;
-        using var aws = new OnAws(lab);
+        using var aws = new FakeAwsAccount(lab);
         aws.Pulumi.State = danger.PulumiState ?? aws.Pulumi.State;
 
         // Plan would ask the real AWS for prices. As a proxy, the embedded AWS ends that request on this machine.

@@ -75,7 +75,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
     private static async Task FallBehindAsync(Lab lab)
     {
         var older = lab.Commit("Begin");
-        new Crew(lab).AddUser("ada");
+        new SimulatedTeam(lab).AddUser("ada");
         lab.Commit("Add a user");
         await lab.MustAsync("RollService");
         lab.SwitchTo(older);
@@ -94,7 +94,7 @@ internal sealed record GuardCase(string Guard, string Reason, Func<Lab, Task> Se
         await lab.MustAsync("Rollback");
     }
 
-    private static void RecordANewerRelease(Lab lab) => new Crew(lab).Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0"));
+    private static void RecordANewerRelease(Lab lab) => new SimulatedTeam(lab).Rewrite(text => text.Replace(QuorumRelease.Own, "99.0.0"));
 
     private static Task InterruptDestroyAsync(Lab lab) =>
         lab.RefusingAsync("es-a1-data", () => lab.RunAsync($"Destroy --confirm {Lab.ClusterName} --delete-data {Volumes}"));

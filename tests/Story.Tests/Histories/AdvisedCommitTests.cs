@@ -8,9 +8,9 @@ public sealed class AdvisedCommitTests : LabScenario
 {
     private const string DryRunFirst = "./build.sh Deploy --dry-run, and if its plan is what you expect";
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -19,7 +19,7 @@ public sealed class AdvisedCommitTests : LabScenario
         Lab.PutOption("zoneLetters", "a,b,d");
         await Lab.MustAsync("Deploy");
         Lab.Commit("Leave the dead zone");
-        new StruckSlot(Lab, "es-b1").Do(Outage.Named("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-b1").Do(Outage.Named("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
         await Lab.MustAsync($"WipeSlot --slot-to-wipe es-b1 --new-volume --confirm {Lab.ClusterName}");
         await Lab.UntilAsync(status => status.Problem?.Name == "no-volume");
@@ -66,7 +66,7 @@ public sealed class AdvisedCommitTests : LabScenario
     {
         Lab.ConfigureRecovery("70mb");
         Lab.Copy.Write("images/elasticsearch/config/wörter.txt", "novel, book");
-        File.Delete(Lab.At(Crew.Policy));
+        File.Delete(Lab.At(SimulatedTeam.Policy));
         await Lab.MustAsync("Deploy");
         var committed = Lab.Commit("Recover faster");
         await Crew.PushAsync(() => Lab.ConfigureRecovery("80mb"));
@@ -89,7 +89,7 @@ public sealed class AdvisedCommitTests : LabScenario
     {
         await Crew.PushAsync(() => Lab.PutOption("fallbackInstanceTypes", "m6a.large"));
         await Lab.MustAsync("ProvisionInfra");
-        new StruckSlot(Lab, "es-c1").Do(Outage.Named("zone-gone").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("zone-gone").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
 
         var advice = Assert.Single((await Lab.RunAsync("Status")).Output.Split('\n'), line => line.Contains("set \"zoneLetters\": ["));

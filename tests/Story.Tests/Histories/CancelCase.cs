@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Quorum.Stories.Interruptions;
 using Quorum.Stories.Interruptions.Ends;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories;
 
@@ -20,7 +20,7 @@ internal enum Cancel
 }
 
 /// <summary>Cancels one situation's command as GitHub does, and starts the next run at once.</summary>
-internal sealed class CancelCase(Lab lab, Situation situation, SavedState start, Origin origin)
+internal sealed class CancelCase(Lab lab, Situation situation, SavedState start, InitialState origin)
 {
     /// <summary>After this time, GitHub sends a second signal, which terminates the build without a report.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(7.5);
@@ -29,13 +29,13 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
 
     private Facts _whole = new();
 
-    public List<(Point Point, Cancel Cancel)> Histories { get; private set; } = [];
+    public List<(InterruptionPoint Point, Cancel Cancel)> Histories { get; private set; } = [];
 
     /// <summary>Plants a bug: the workflow step's shell does not forward the signal to the build.</summary>
     public bool LosesTheSignal { get; set; }
 
     private bool IsLockHeld =>
-        Origin.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var held)
+        InitialState.ParametersOf(lab).TryGetValue($"{lab.Settings.ParameterPath}/roll/lock", out var held)
         && (string?)JsonNode.Parse(held)!["token"] is { Length: > 0 };
 
     /// <summary>Runs the command once without cancelling it, to record its writes and its final state.</summary>
@@ -44,7 +44,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
         await lab.RestoreAsync(start);
-        var origin = await Origin.ReadAsync(lab);
+        var origin = await InitialState.ReadAsync(lab);
 
         await lab.RestoreAsync(start);
         var times = new List<DateTimeOffset>();
@@ -52,7 +52,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         await runner.RunAsync(() => lab.MustAsync(situation.Command));
         times.Add(lab.Clock.Now);
 
-        var points = Point.AllOf(runner.Writes, situation.Others).Where(point => !point.IsWritten);
+        var points = InterruptionPoint.AllOf(runner.Writes, situation.Others).Where(point => !point.IsWritten);
         return new(lab, situation, start, origin)
         {
             _whole = await Facts.ReadAsync(lab, origin),
@@ -60,7 +60,7 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         };
 
         // The interruption tests already kill a run at every write. This test only needs the next run to find an abandoned lock.
-        IEnumerable<Cancel> CancelsAt(Point point)
+        IEnumerable<Cancel> CancelsAt(InterruptionPoint point)
         {
             yield return Cancel.During;
             if (times[point.Place + 1] - times[point.Place] > Moment) yield return Cancel.After;
@@ -68,8 +68,8 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         }
     }
 
-    /// <exception cref="PromiseBrokenException">The property is violated.</exception>
-    public async Task RunAsync(Point point, Cancel cancel)
+    /// <exception cref="GuaranteeViolatedException">The property is violated.</exception>
+    public async Task RunAsync(InterruptionPoint point, Cancel cancel)
     {
         await lab.RestoreAsync(start);
         if (cancel == Cancel.Killed) await KillAsync(point);
@@ -86,10 +86,10 @@ internal sealed class CancelCase(Lab lab, Situation situation, SavedState start,
         Require(differences is [], string.Join('\n', differences));
     }
 
-    private Task KillAsync(Point point) =>
+    private Task KillAsync(InterruptionPoint point) =>
         new Runner(point.Place, isWritten: true).RunAsync(() => lab.RunAsync(situation.Command));
 
-    private async Task SignalAsync(Point point, Cancel cancel)
+    private async Task SignalAsync(InterruptionPoint point, Cancel cancel)
     {
         using var signal = new CancellationTokenSource();
         var reached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);

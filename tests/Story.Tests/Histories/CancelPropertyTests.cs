@@ -37,7 +37,7 @@ public sealed class CancelPropertyTests
         trial.LosesTheSignal = true;
 
         var firstStop = trial.Histories.Find(each => each.Point.Write.StopsANode).Point;
-        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.RunAsync(firstStop, Cancel.During));
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.RunAsync(firstStop, Cancel.During));
 
         Assert.StartsWith("a node was stopped after the cancel", broken.Message, StringComparison.Ordinal);
     }
@@ -52,7 +52,8 @@ public sealed class CancelPropertyTests
     }
 
     private static async Task RequireAsync(
-        string name, Func<IEnumerable<(Point Point, Cancel Cancel)>, IEnumerable<(Point Point, Cancel Cancel)>> choose)
+        string name,
+        Func<IEnumerable<(InterruptionPoint Point, Cancel Cancel)>, IEnumerable<(InterruptionPoint Point, Cancel Cancel)>> choose)
     {
         var situation = Situations.Named(name);
         await using var lab = await Lab.OpenAsync(situation.Shape);

@@ -8,9 +8,9 @@ public sealed class EarlyLoginTests : LabScenario
 {
     private const int Works = 200, Refused = 401;
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -18,13 +18,13 @@ public sealed class EarlyLoginTests : LabScenario
     {
         using var logins = await LabLogins.OfAsync(Lab);
         Lab.Copy.Write("cluster/roles/former.json", """{"cluster":["monitor"]}""");
-        Lab.Copy.Write(Crew.Users, """{"cyd":{"roles":["former"],"api_key":true}}""");
+        Lab.Copy.Write(SimulatedTeam.Users, """{"cyd":{"roles":["former"],"api_key":true}}""");
         Assert.Contains("3 changes from cluster/; disabled user bob", (await Lab.MustAsync("Deploy")).Output);
         var (password, key) = (await logins.PasswordAsync("cyd"), await logins.KeyAsync("cyd"));
 
-        new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
         File.Move(Lab.At("cluster/roles/former.json"), Lab.At("cluster/roles/watch.json"));
-        Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"],"api_key":true}}""");
+        Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"roles":["watch"],"api_key":true}}""");
         Crew.Retain(days: 365);
         Assert.False((await Lab.RunAsync("Deploy", interruptAt: "waiting for es-c1")).Succeeded);
 
@@ -57,7 +57,7 @@ public sealed class EarlyLoginTests : LabScenario
     {
         using var logins = await LabLogins.OfAsync(Lab);
         Lab.Copy.Write("cluster/roles/watch.json", """{"cluster":["privilege_of_a_later_version"]}""");
-        Lab.Copy.Write(Crew.Users, """{"ada":{"roles":["watch"]}}""");
+        Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"roles":["watch"]}}""");
         Lab.Set("ElasticsearchVersion", "8.19.26");
 
         var deployment = await Lab.RunAsync("Deploy", interruptAt: "rejoined and recovered");

@@ -4,7 +4,7 @@ using Quorum.Stack.Graph;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Outages;
 
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories;
 
@@ -29,14 +29,14 @@ internal sealed partial class GraphCase
         {
             var refusal = await Record.ExceptionAsync(() => TryAsync(edit));
             _crew.SwitchTo("main");
-            if (refusal is PromiseBrokenException or InputException) continue;
+            if (refusal is GuaranteeViolatedException or InputException) continue;
 
             Assert.Null(refusal);
             Moves[^1] += $" [{edit}]";
             return edit;
         }
 
-        throw new PromiseBrokenException("every edit is refused");
+        throw new GuaranteeViolatedException("every edit is refused");
 
         Task TryAsync(Edit edit)
         {
@@ -79,7 +79,7 @@ internal sealed partial class GraphCase
 
     private async Task SufferAnOutageAsync()
     {
-        var (outage, slot) = (Pick(Outage.All), new StruckSlot(lab, await AnySlotAsync()));
+        var (outage, slot) = (Pick(Outage.All), new AffectedSlot(lab, await AnySlotAsync()));
         Moves[^1] += $" {outage.Name} of {slot.Name}";
         slot.Do(outage.Begin);
         await lab.Clock.Delay(TimeSpan.FromMinutes(2), lab.Cancellation);
@@ -98,7 +98,7 @@ internal sealed partial class GraphCase
     private async Task FollowTheAdviceAsync()
     {
         var digests = await DigestsAsync();
-        await new Follower(lab, new("outage", "", _ => Task.CompletedTask)).FollowAsync();
+        await new SimulatedOperator(lab, new("outage", "", _ => Task.CompletedTask)).FollowAsync();
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         Require(!(await DigestsAsync()).Except(digests).Any(), "the advice has changed the nodes");
     }

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Clients.Git;
 using Quorum.Models.Kernel;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories;
 
@@ -23,7 +23,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 {
     private const string Branch = "hotfix", OwnFile = "images/elasticsearch/config/jvm.options.d/graph.options";
 
-    private readonly Crew _crew = new(lab);
+    private readonly SimulatedTeam _crew = new(lab);
     private readonly List<string> _commits = [];
     private Hotfix? _hotfix;
     private List<string> _ofTheHotfix = [];
@@ -185,7 +185,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
     private async Task RunReadOnlyAsync()
     {
-        var (held, digests) = (await Holdings.ReadAsync(lab), await DigestsAsync());
+        var (held, digests) = (await ClusterInventory.ReadAsync(lab), await DigestsAsync());
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}""");
         var smoke = await _crew.InTheJobAsync("Smoke --write-probe false");
         Require(_rejected is null || smoke.Output.Contains("were rolled back"), "the nightly does not show the rollback");
@@ -199,14 +199,14 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
 
         await lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":null}}""");
         Require(digests.SequenceEqual(await DigestsAsync()), "the advice has changed the nodes");
-        RequireNoLoss(held, await Holdings.ReadAsync(lab), isNewest: false);
+        RequireNoLoss(held, await ClusterInventory.ReadAsync(lab), isNewest: false);
     }
 
     private async Task<LabRun> JudgedAsync(Func<Task<LabRun>> deploy, bool isNewest)
     {
-        var before = await Holdings.ReadAsync(lab);
+        var before = await ClusterInventory.ReadAsync(lab);
         var run = await deploy();
-        RequireNoLoss(before, await Holdings.ReadAsync(lab), isNewest);
+        RequireNoLoss(before, await ClusterInventory.ReadAsync(lab), isNewest);
         Require(_rejected?.Intersect(await DigestsAsync()).Any() != true, "what was rolled back runs again");
         var undone = _hotfix is null ? [] : _ofTheHotfix.Except(await FingerprintAsync()).ToList();
         Require(undone is [], $"it took away the hotfix's {string.Join(", ", undone)}");
@@ -214,7 +214,7 @@ internal sealed partial class GraphCase(Lab lab, SeededRandom chance)
     }
 
     /// <param name="isNewest">Whether the run used the newest commit of main, which may apply main's intentional removals.</param>
-    private void RequireNoLoss(Holdings before, Holdings after, bool isNewest)
+    private void RequireNoLoss(ClusterInventory before, ClusterInventory after, bool isNewest)
     {
         var lost = before.LostIn(after);
         if (isNewest) lost.RemoveAll(thing => thing.Contains("pipeline") || (_hotfix is null && IsMainsOwn(thing)));

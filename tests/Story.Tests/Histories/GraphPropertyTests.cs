@@ -24,19 +24,19 @@ public sealed class GraphPropertyTests
     [Trait("Weight", "10")]
     public async Task Property_WithoutTheRecord_Fails()
     {
-        await using var lab = await Lab.OpenAsync(Crew.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
         var trial = new GraphCase(lab, new SeededRandom(1));
 
-        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.RunAsync(Moves * 3, () => Forget(lab)));
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.RunAsync(Moves * 3, () => Forget(lab)));
 
         Assert.Matches("it took away|runs again|does not show the rollback|has changed the nodes", broken.Message);
 
-        static void Forget(Lab lab) => new Crew(lab).Rewrite(_ => "{}");
+        static void Forget(Lab lab) => new SimulatedTeam(lab).Rewrite(_ => "{}");
     }
 
     private static async Task RunAsync(int graph, int moves)
     {
-        await using var lab = await Lab.OpenAsync(Crew.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
         var trial = new GraphCase(lab, new SeededRandom(SampleSeed.Value).Fork($"graph {graph}"));
         var failure = await Record.ExceptionAsync(() => trial.RunAsync(moves));
 

@@ -10,9 +10,9 @@ namespace Quorum.Stories.Histories;
 /// <summary>Tests the recorded deployment history and the History target.</summary>
 public sealed class HistoryTests : LabScenario
 {
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     private ParameterStore Parameters => Lab.World.Get<ParameterStore>();
 

@@ -5,9 +5,9 @@ public sealed class HotfixTests : LabScenario
 {
     private const string Queue = "thread_pool.write.queue_size", Type = "SlotInstanceType r6i.xlarge → m6i.large";
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -70,11 +70,11 @@ public sealed class HotfixTests : LabScenario
         await DeployAHotfixAsync(() =>
         {
             LengthenTheQueue();
-            Lab.Copy.Write(Crew.Users, """{"bob":{"read":["*"]},"oncall":{"read":["*"]}}""");
+            Lab.Copy.Write(SimulatedTeam.Users, """{"bob":{"read":["*"]},"oncall":{"read":["*"]}}""");
         });
         var digest = Lab.Slot(await Lab.StatusAsync(), "es-a1").Digest;
         await Lab.PassAsync(TimeSpan.FromDays(300));
-        await Crew.PushAsync(() => Lab.Copy.Write(Crew.Users, """{"ada":{"read":["shop-*"]}}"""));
+        await Crew.PushAsync(() => Lab.Copy.Write(SimulatedTeam.Users, """{"ada":{"read":["shop-*"]}}"""));
 
         var refused = await Crew.InTheJobAsync("Deploy");
         await Lab.PassAsync(TimeSpan.FromDays(100));

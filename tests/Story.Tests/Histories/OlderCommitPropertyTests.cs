@@ -1,4 +1,4 @@
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories;
 
@@ -36,17 +36,17 @@ public sealed class OlderCommitPropertyTests
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
     public Task Deploy_InASampleOfHistories_RemovesNothingWithoutConsent() =>
-        Team.RunAsync<Origin>(Property, Team.Histories, 1, CheckAsync);
+        CheckoutProperties.RunAsync<Origin>(Property, CheckoutProperties.Histories, 1, CheckAsync);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() => Team.RunAsync<Origin>(Property, Raised, 1, CheckAsync);
+    public Task Deploy_OfASampleOfLowerRetentions_RequiresConsent() => CheckoutProperties.RunAsync<Origin>(Property, Raised, 1, CheckAsync);
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "100")]
     public Task Deploy_InEachHistory_RemovesNothingWithoutConsent() =>
-        Team.RunAsync<Origin>(Property, [.. Team.Histories, .. Raised], int.MaxValue, CheckAsync);
+        CheckoutProperties.RunAsync<Origin>(Property, [.. CheckoutProperties.Histories, .. Raised], int.MaxValue, CheckAsync);
 
     /// <summary>The planted bug: the guard finds no record of the deployed commit.</summary>
     [Theory]
@@ -58,14 +58,14 @@ public sealed class OlderCommitPropertyTests
     [InlineData("snapshotInterval", "snapshots a day")]
     public async Task Property_WithoutTheGuard_NamesWhatWasRemoved(string history, string lost)
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
 
-        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(
             () => CheckAsync(lab, History.Named(history), Origin.Job, DropTheRecord));
 
         Assert.Contains(lost, broken.Message, StringComparison.Ordinal);
 
-        void DropTheRecord() => Team.ForgetWhatIsDeployed(lab);
+        void DropTheRecord() => CheckoutProperties.ForgetWhatIsDeployed(lab);
     }
 
     /// <summary>
@@ -75,8 +75,8 @@ public sealed class OlderCommitPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Deploy_OfAnOlderCommitAfterAStillOlderOne_RequiresConsent()
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
-        var oldest = Team.Commit(lab, null);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        var oldest = CheckoutProperties.Commit(lab, null);
         var without = await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.At("cluster/ingest/tidy.json"))));
         await CommitLaterAsync(lab, null);
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
@@ -93,7 +93,7 @@ public sealed class OlderCommitPropertyTests
     [Fact]
     public async Task Deploy_OfARemovalFromAShallowClone_AdvisesToGetTheHistory()
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
         await CommitLaterAsync(lab, new("without the pipeline", _ => File.Delete(lab.At("cluster/ingest/tidy.json"))));
         lab.Git("tag", "--delete", "start");
         lab.MakeShallow();
@@ -110,17 +110,17 @@ public sealed class OlderCommitPropertyTests
 
     private static async Task<bool> CheckAsync(Lab lab, History history, Origin origin, Action? bug)
     {
-        var older = Team.Commit(lab, history.First);
+        var older = CheckoutProperties.Commit(lab, history.First);
         await CommitLaterAsync(lab, history.Second);
         if (!(await lab.RunInJobAsync("Deploy")).Succeeded) return false;
 
-        var before = await Holdings.ReadAsync(lab);
+        var before = await ClusterInventory.ReadAsync(lab);
         bug?.Invoke();
         lab.SwitchTo(older);
         if (origin is Origin.ShallowDesk or Origin.ShallowJob) lab.MakeShallow();
 
         var run = await RunAsync("Deploy");
-        var lost = before.LostIn(await Holdings.ReadAsync(lab));
+        var lost = before.LostIn(await ClusterInventory.ReadAsync(lab));
         Require(lost is [], $"it took away {string.Join(", ", lost)}");
 
         var advised = PrintedAdvice.AllCommands(run.Output).Select(words => string.Join(' ', words));
@@ -128,7 +128,7 @@ public sealed class OlderCommitPropertyTests
         {
             Require(run.Output.Contains("is older than", StringComparison.Ordinal), "the refusal does not say that it is older");
             run = await RunAsync(confirmed);
-            Require(!run.Succeeded || before.LostIn(await Holdings.ReadAsync(lab)) is not [], "it was stopped for nothing");
+            Require(!run.Succeeded || before.LostIn(await ClusterInventory.ReadAsync(lab)) is not [], "it was stopped for nothing");
         }
 
         if (run.Succeeded) Require(run.Output.Contains("goes back from", StringComparison.Ordinal), "it does not say that it goes back");
@@ -153,7 +153,7 @@ public sealed class OlderCommitPropertyTests
     private static async Task<string> CommitLaterAsync(Lab lab, Edit? edit)
     {
         await lab.Clock.Delay(TimeSpan.FromSeconds(2), lab.Cancellation);
-        return Team.Commit(lab, edit);
+        return CheckoutProperties.Commit(lab, edit);
     }
 
     private static History Raise(string file, string before, string after, string json)

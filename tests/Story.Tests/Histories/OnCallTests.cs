@@ -13,9 +13,9 @@ public sealed class OnCallTests : LabScenario
 {
     private const string Confirm = $"--confirm {Lab.ClusterName}";
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     [Theory]
     [InlineData(true)]

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Clients.Git;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories;
 
@@ -19,9 +19,9 @@ public sealed partial class ReadOnlyPropertyTests
     /// Excludes <c>WriteProbe</c>, which changes how the smoke test runs rather than what it expects. The tested commands cover both of its
     /// values.
     /// </summary>
-    private static IEnumerable<History> Histories => Team.Histories.Where(history => !history.Name.Contains("WriteProbe"));
+    private static IEnumerable<History> Histories => CheckoutProperties.Histories.Where(history => !history.Name.Contains("WriteProbe"));
 
-    internal enum Trouble
+    internal enum Fault
     {
         None,
         StoppedSlot,
@@ -31,13 +31,14 @@ public sealed partial class ReadOnlyPropertyTests
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
-    public Task ReadOnlyCommands_InASampleOfHistories_ExpectWhatWasDeployed() => Team.RunAsync<Trouble>(Property, Histories, 1, RunAsync);
+    public Task ReadOnlyCommands_InASampleOfHistories_ExpectWhatWasDeployed() =>
+        CheckoutProperties.RunAsync<Fault>(Property, Histories, 1, RunAsync);
 
     [Fact]
     [Trait(Tier.Name, Tier.Scheduled)]
     [Trait("Weight", "100")]
     public Task ReadOnlyCommands_InEachHistory_ExpectWhatWasDeployed() =>
-        Team.RunAsync<Trouble>(Property, Histories, int.MaxValue, RunAsync);
+        CheckoutProperties.RunAsync<Fault>(Property, Histories, int.MaxValue, RunAsync);
 
     [Theory]
     [InlineData("allow")]
@@ -45,19 +46,19 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task ReadOnlyCommands_FromAProfileThatAPlanWarnsOf_ExpectWhatWasDeployed(string history)
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
 
-        Assert.True(await RunAsync(lab, History.Named(history), Trouble.None));
+        Assert.True(await RunAsync(lab, History.Named(history), Fault.None));
     }
 
     [Fact]
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Advice_WhileMainHasANewerVersion_RepairsAndDoesNotUpgrade()
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
-        Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
-        await CauseAsync(lab, Trouble.LeftoverSetting);
-        await CauseAsync(lab, Trouble.ChangedByHand);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        CheckoutProperties.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        await CauseAsync(lab, Fault.LeftoverSetting);
+        await CauseAsync(lab, Fault.ChangedByHand);
 
         var smoke = await lab.RunInJobAsync(Nightly);
         var advice = PrintedAdvice.First(smoke.Output)!;
@@ -74,8 +75,8 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.EveryCommit)]
     public async Task Smoke_DuringARoll_WaitsAndJudgesWhatItLeaves()
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
-        var commit = Team.Commit(lab, Edits.Named("ElasticsearchVersion"));
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        var commit = CheckoutProperties.Commit(lab, Edits.Named("ElasticsearchVersion"));
         Task<LabRun>? looking = null;
         await lab.RunAsync(["Deploy"], new() { Printed = LookOnceASlotStops });
         var smoke = await looking!;
@@ -93,8 +94,8 @@ public sealed partial class ReadOnlyPropertyTests
     [Trait(Tier.Name, Tier.Ci)]
     public async Task Smoke_WhileTheLockStaysTaken_JudgesNothing()
     {
-        await using var lab = await Lab.OpenAsync(Team.Start);
-        await CauseAsync(lab, Trouble.LeftoverSetting);
+        await using var lab = await Lab.OpenAsync(CheckoutProperties.Start);
+        await CauseAsync(lab, Fault.LeftoverSetting);
 
         var smoke = await lab.OnClusterAsync(cluster => cluster.Context.LockedAsync(() => lab.RunAsync(Nightly), lab.Cancellation));
 
@@ -103,13 +104,13 @@ public sealed partial class ReadOnlyPropertyTests
         Assert.Equal("Status", PrintedAdvice.First(smoke.Output)!.Commands[0]);
     }
 
-    private static async Task<bool> RunAsync(Lab lab, History history, Trouble trouble)
+    private static async Task<bool> RunAsync(Lab lab, History history, Fault trouble)
     {
-        var deployed = Team.Commit(lab, history.First);
+        var deployed = CheckoutProperties.Commit(lab, history.First);
         if (!(await lab.RunAsync("Deploy")).Succeeded) return false;
 
         await CauseAsync(lab, trouble);
-        Team.Commit(lab, history.Second);
+        CheckoutProperties.Commit(lab, history.Second);
         var main = lab.Settings.Infra.GitHubBranch;
         if (main != "main") lab.Git("branch", main);
 
@@ -149,12 +150,12 @@ public sealed partial class ReadOnlyPropertyTests
         return runs;
     }
 
-    private static Task CauseAsync(Lab lab, Trouble trouble) => trouble switch
+    private static Task CauseAsync(Lab lab, Fault trouble) => trouble switch
     {
-        Trouble.StoppedSlot => lab.StopAsync("es-b1"),
-        Trouble.LeftoverSetting =>
+        Fault.StoppedSlot => lab.StopAsync("es-b1"),
+        Fault.LeftoverSetting =>
             lab.SendAsync("PUT", "/_cluster/settings", """{"persistent":{"cluster.routing.allocation.enable":"primaries"}}"""),
-        Trouble.ChangedByHand => lab.SendAsync("DELETE", "/_ingest/pipeline/tidy"),
+        Fault.ChangedByHand => lab.SendAsync("DELETE", "/_ingest/pipeline/tidy"),
         _ => Task.CompletedTask,
     };
 

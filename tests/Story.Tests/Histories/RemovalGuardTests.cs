@@ -151,7 +151,7 @@ public sealed class RemovalGuardTests : LabScenario
     private Task<string[]> InfraLostAsync() => RefusedAsync(context => GuardTheStackAsync(context, confirm: null));
 
     private Task GuardTheStackAsync(StageContext context, string? confirm) =>
-        AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, Before.Provision);
+        AllGuards.RequireAsync(new(context, new(), Lab.Quiet, Lab.Cancellation) { Removals = new(context, confirm) }, GuardPoint.Provision);
 
     private Task<string[]> DefinitionsLostAsync() => RefusedAsync(async context =>
     {

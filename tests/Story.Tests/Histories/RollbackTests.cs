@@ -11,9 +11,9 @@ public sealed class RollbackTests : LabScenario
     private const string Recovery = "indices.recovery.max_bytes_per_sec", Queue = "thread_pool.write.queue_size";
     private const string Secret = "xpack.notification.slack.account.ops.secure_url";
 
-    internal override Shape Shape => Crew.Start;
+    internal override Shape Shape => SimulatedTeam.Start;
 
-    private Crew Crew => new(Lab);
+    private SimulatedTeam Crew => new(Lab);
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]

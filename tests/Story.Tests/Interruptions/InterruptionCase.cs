@@ -4,7 +4,7 @@ using Quorum.Roll;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Interruptions.Ends;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Interruptions;
 
@@ -12,7 +12,7 @@ namespace Quorum.Stories.Interruptions;
 /// Checks this property for one situation: no matter when the runner dies, following the advice of <c>Status</c> leads to the same cluster
 /// as an uninterrupted run.
 /// </summary>
-internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState start, Origin origin)
+internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState start, InitialState origin)
 {
     private const string Status = "Status", OtherCommand = "the other command";
 
@@ -22,15 +22,15 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private readonly Dictionary<string, Facts> _ends = [];
 
     /// <summary>For each write, the state that remains if the runner dies just before that write.</summary>
-    private readonly List<Remains> _beforeWrites = [];
+    private readonly List<InterruptedState> _beforeWrites = [];
 
     /// <summary>The states from which a recovery has already succeeded.</summary>
-    private readonly HashSet<Remains> _recovered = [];
+    private readonly HashSet<InterruptedState> _recovered = [];
 
     /// <summary>The advice of <c>Status</c> after an uninterrupted run. For example, after <c>Destroy</c> it advises deploying.</summary>
     private string? _lastAdvice;
 
-    public List<Point> Points { get; private set; } = [];
+    public List<InterruptionPoint> Points { get; private set; } = [];
 
     private string Command => situation.Command;
 
@@ -41,18 +41,19 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         var start = await lab.SaveAsync();
 
         await lab.RestoreAsync(start);
-        var trial = new InterruptionCase(lab, situation, start, await Origin.ReadAsync(lab));
+        var trial = new InterruptionCase(lab, situation, start, await InitialState.ReadAsync(lab));
         await trial.CountAsync();
         return trial;
     }
 
     /// <summary>Tests the interruption points, and returns each failing point with its complete output.</summary>
-    public async IAsyncEnumerable<(Point Point, string Details)> FailuresAsync(IEnumerable<Point> points, PlantedBug? bug = null)
+    public async IAsyncEnumerable<(InterruptionPoint Point, string Details)> FailuresAsync(
+        IEnumerable<InterruptionPoint> points, PlantedBug? bug = null)
     {
         foreach (var point in points)
         {
             var failure = await Record.ExceptionAsync(() => RunAsync(point, bug));
-            if (failure is not null) yield return (point, failure is PromiseBrokenException ? failure.Message : $"{failure}");
+            if (failure is not null) yield return (point, failure is GuaranteeViolatedException ? failure.Message : $"{failure}");
         }
     }
 
@@ -62,12 +63,12 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
         await lab.RestoreAsync(start);
         var runner = new Runner { BeforeEachWrite = () => _beforeWrites.Add(ReadRemains()) };
         await runner.RunAsync(() => lab.MustAsync(Command));
-        Points = Point.AllOf(runner.Writes, situation.Others);
+        Points = InterruptionPoint.AllOf(runner.Writes, situation.Others);
         _lastAdvice = PrintedAdvice.First((await lab.RunAsync(Status)).Output)?.Line;
         _ends[Command] = await Facts.ReadAsync(lab, origin);
     }
 
-    private async Task RunAsync(Point point, PlantedBug? bug)
+    private async Task RunAsync(InterruptionPoint point, PlantedBug? bug)
     {
         var remains = _beforeWrites[point.Place] with { Writes = point.ArrivedWrites, Other = point.Other };
         if (_recovered.Contains(remains)) return;
@@ -92,14 +93,14 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private TimeSpan? RestOfTheLock()
     {
         var settings = lab.Settings;
-        if (!Origin.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held)) return null;
+        if (!InitialState.ParametersOf(lab).TryGetValue($"{settings.ParameterPath}/roll/lock", out var held)) return null;
 
         var heartbeat = (DateTimeOffset)JsonNode.Parse(held)!["heartbeat"]!;
         var free = heartbeat + RollPolicies.For(settings).Lock.Expiry + TimeSpan.FromSeconds(1);
         return free > lab.Clock.Now ? free - lab.Clock.Now : null;
     }
 
-    private Remains ReadRemains()
+    private InterruptedState ReadRemains()
     {
         // Skip the folders of the embedded AWS, because the writes completely determine their content.
         var cloud = $"{lab.Copy.LocalFolder}/";
@@ -128,7 +129,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
 
             differences ??= found;
         }
-        throw new PromiseBrokenException($"{string.Join('\n', differences!)}\n\n{printed}");
+        throw new GuaranteeViolatedException($"{string.Join('\n', differences!)}\n\n{printed}");
     }
 
     private async Task<bool> CanSucceedAsync(string other)
@@ -185,7 +186,7 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     private Task FollowAsync()
     {
         var day = new FailureScenario(situation.Name, Command, situation.SetUp);
-        return new Follower(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
+        return new SimulatedOperator(lab, day) { EndsAt = _lastAdvice }.FollowAsync();
     }
 
     /// <summary>Runs the recovery, and kills it if it exceeds the time limit.</summary>
@@ -199,9 +200,9 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
             Require(working.IsCompleted, $"the advice was not through after {Limit.TotalMinutes} minutes");
             await working;
         }
-        catch (Exception broken) when (broken is PromiseBrokenException or StageException)
+        catch (Exception broken) when (broken is GuaranteeViolatedException or StageException)
         {
-            throw new PromiseBrokenException($"{broken.Message}\n\n{lab.Printed}");
+            throw new GuaranteeViolatedException($"{broken.Message}\n\n{lab.Printed}");
         }
         finally
         {
@@ -213,5 +214,5 @@ internal sealed class InterruptionCase(Lab lab, Situation situation, SavedState 
     /// The state from which a recovery starts. A kill before a write usually leaves the same state as a kill after the previous write.
     /// </summary>
     /// <param name="Time">Null if the lock is held, because the recovery then starts when the lock expires.</param>
-    private sealed record Remains(DateTimeOffset? Time, string FileNames, int Writes = 0, string? Other = null);
+    private sealed record InterruptedState(DateTimeOffset? Time, string FileNames, int Writes = 0, string? Other = null);
 }

@@ -5,7 +5,7 @@ internal static class InterruptionProperty
 {
     private const int ShownLines = 4, ShownColumns = 240;
 
-    public static async Task RequireAsync(Situation situation, Choice choice)
+    public static async Task RequireAsync(Situation situation, PointSelection choice)
     {
         await using var lab = await Lab.OpenAsync(situation.Shape);
         var trial = await InterruptionCase.BeginAsync(lab, situation);
@@ -20,7 +20,7 @@ internal static class InterruptionProperty
     }
 
     /// <summary>Saves all details in a file, and returns their first lines.</summary>
-    private static string Report(Situation situation, Point point, string details)
+    private static string Report(Situation situation, InterruptionPoint point, string details)
     {
         var folder = Directory.CreateDirectory(Path.Combine(ProcessRun.Repository, "artifacts", "interruptions"));
         var file = Path.Combine(folder.FullName, $"{situation.Name}-{point.Name}.txt");

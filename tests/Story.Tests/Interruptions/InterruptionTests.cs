@@ -7,8 +7,8 @@ public sealed class InterruptionTests
 {
     private const int SampledSituations = 3;
 
-    private static readonly Choice Chosen =
-        new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : Choice.All);
+    private static readonly PointSelection Chosen =
+        new(Environment.GetEnvironmentVariable("QUORUM_INTERRUPTIONS") is { Length: > 0 } text ? text : PointSelection.All);
 
     public static IEnumerable<TheoryDataRow<string>> ChosenSituations => Chosen.Names.Select(name =>
         new TheoryDataRow<string>(name).WithTrait("Weight", $"{Array.Find(Situations.All, each => each.Name == name)?.Weight}"));
@@ -28,7 +28,7 @@ public sealed class InterruptionTests
     {
         var chance = new SeededRandom(SampleSeed.Value);
         foreach (var situation in Situations.All.OrderBy(_ => chance.NextUInt64()).Take(SampledSituations))
-            await InterruptionProperty.RequireAsync(situation, new(Choice.Sample));
+            await InterruptionProperty.RequireAsync(situation, new(PointSelection.Sample));
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class InterruptionTests
     [Fact]
     public void Choice_UnknownSituation_IsRefusedWithTheKnownOnes()
     {
-        var refusal = Assert.Throws<ArgumentException>(() => Situations.Named(new Choice("rolback:7-after").Names.Single()));
+        var refusal = Assert.Throws<ArgumentException>(() => Situations.Named(new PointSelection("rolback:7-after").Names.Single()));
 
         Assert.Matches("There is no situation rolback.* rollback, ", refusal.Message);
     }

@@ -38,7 +38,7 @@ public sealed partial class LostWriteResponseTests
         await situation.SetUp(lab);
         var start = await lab.SaveAsync();
         await lab.RestoreAsync(start);
-        var origin = await Origin.ReadAsync(lab);
+        var origin = await InitialState.ReadAsync(lab);
         await lab.MustAsync(situation.Command);
         var expected = await Facts.ReadAsync(lab, origin);
         await lab.RestoreAsync(start);

@@ -30,15 +30,15 @@ internal sealed record PlantedBug(string Situation, string Spoils, Func<Lab, Fun
 
     private static async Task WithoutDeletionsAsync(Lab lab, Func<Task> recover)
     {
-        var wire = Wire.Rehearsed!;
-        Wire.Rehearsed = cas => new SkippedDeletions { InnerHandler = wire(cas) };
+        var wire = HttpTransport.Rehearsed!;
+        HttpTransport.Rehearsed = cas => new SkippedDeletions { InnerHandler = wire(cas) };
         try
         {
             await recover();
         }
         finally
         {
-            Wire.Rehearsed = wire;
+            HttpTransport.Rehearsed = wire;
         }
     }
 

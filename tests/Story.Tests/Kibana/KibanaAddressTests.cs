@@ -150,7 +150,10 @@ public sealed class KibanaAddressTests(ITestOutputHelper output) : LabScenario
     internal static async Task<string> LogInAsync(Lab lab, string printed)
     {
         var login = (await lab.LoginAsync(ClusterUse.Admin))!;
-        using var http = new HttpClient(Wire.Through(new SocketsHttpHandler { UseProxy = false })) { Timeout = Timeout.InfiniteTimeSpan };
+        using var http = new HttpClient(HttpTransport.Through(new SocketsHttpHandler { UseProxy = false }))
+        {
+            Timeout = Timeout.InfiniteTimeSpan,
+        };
         using var form = new FormUrlEncodedContent([new("username", login.User), new("password", login.Password)]);
         using var answer = await http.PostAsync(Regex.Match(printed, @"(?<=so open )\S+").Value, form, lab.Cancellation);
         return await answer.Content.ReadAsStringAsync();

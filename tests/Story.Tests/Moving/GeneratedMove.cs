@@ -1,5 +1,5 @@
 using Quorum.Stories.Real.Seeds;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Moving;
 
@@ -16,7 +16,7 @@ internal sealed class GeneratedMove
     private readonly PlainClient _here;
     private readonly string _stem;
     private readonly Random _random;
-    private readonly OldLife _life;
+    private readonly OldClusterActivity _life;
     private readonly SameResponses _answers;
     private int _snapshots;
 
@@ -61,7 +61,7 @@ internal sealed class GeneratedMove
             await MoveAllAsync();
             return null;
         }
-        catch (PromiseBrokenException broken)
+        catch (GuaranteeViolatedException broken)
         {
             return $"{_stem}*: {broken.Message}\n  after {string.Join("; ", _life.Events)}";
         }
@@ -75,7 +75,7 @@ internal sealed class GeneratedMove
     {
         await _life.BeginAsync();
         var from = await _old.AddRepositoryAsync(Repository);
-        string[] parts = OneIn(2) ? [.. OldLife.Parts.Select(part => $"{_stem}{part}-")] : [_stem];
+        string[] parts = OneIn(2) ? [.. OldClusterActivity.Parts.Select(part => $"{_stem}{part}-")] : [_stem];
         foreach (var (place, part) in parts.Index())
         {
             var move = $"MoveIn --move-from {from} --move-old-cluster {_old.Address} --move-indices {part}*";

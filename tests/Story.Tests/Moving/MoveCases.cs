@@ -1,5 +1,5 @@
 using Quorum.Roll;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Moving;
 

@@ -15,7 +15,7 @@ internal abstract class OldSide
     public abstract PlainClient Client { get; }
 
     /// <summary>The environment variables with the old cluster's credentials.</summary>
-    public RunWatch Login { get; } = new();
+    public RunHooks Login { get; } = new();
 
     /// <summary>The path of <see cref="Bucket"/> on the old cluster's nodes.</summary>
     protected abstract string BucketPath { get; }

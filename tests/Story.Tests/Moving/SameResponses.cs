@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Quorum.Stories.Real.Seeds;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Moving;
 

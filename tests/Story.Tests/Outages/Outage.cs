@@ -2,7 +2,7 @@ namespace Quorum.Stories.Outages;
 
 /// <summary>One kind of AWS failure that affects a slot.</summary>
 /// <param name="Problem">The problem name that <c>Status</c> must report.</param>
-internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Begin, Action<StruckSlot> End)
+internal sealed record Outage(string Name, string Problem, Action<AffectedSlot> Begin, Action<AffectedSlot> End)
 {
     /// <summary>More memory than a task gets on the lab's instance type, but less than it gets on the next larger type.</summary>
     private const int NeededMiB = 10_000;
@@ -66,27 +66,27 @@ internal sealed record Outage(string Name, string Problem, Action<StruckSlot> Be
 
     public static Outage Named(string name) => All.Single(outage => outage.Name == name);
 
-    private static Outage OfTheNextInstance(string name, string problem, Action<StruckSlot> begin, Action<StruckSlot> end) =>
+    private static Outage OfTheNextInstance(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
         new(name, problem, begin + (slot => slot.TerminateInstance()), end);
 
-    private static Outage OfTheNode(string name, string problem, Action<StruckSlot> begin, Action<StruckSlot> end) =>
+    private static Outage OfTheNode(string name, string problem, Action<AffectedSlot> begin, Action<AffectedSlot> end) =>
         new(name, problem, begin + (slot => slot.KillNode()), end);
 
     private static Outage Held(string name, bool yieldsToForce) => OfTheNextInstance(name, "volume-held",
         slot => slot.Troubles.Holders[slot.Volume.Id] = (slot.Instance.Id, yieldsToForce),
         slot => slot.Troubles.Holders.Clear());
 
-    private static Outage OfABoot(string name, Func<StruckSlot, Func<LocalCloud.Resources.InventoryInstance, string?>> why) =>
+    private static Outage OfABoot(string name, Func<AffectedSlot, Func<LocalCloud.Resources.InventoryInstance, string?>> why) =>
         OfTheNextInstance(name, "boot-failed", slot => slot.Troubles.Boots[slot.Name] = why(slot), slot => slot.Troubles.Boots.Clear());
 
     /// <summary>Makes every start-up attempt of the next instance fail. Later instances start normally.</summary>
-    private static Func<LocalCloud.Resources.InventoryInstance, string?> FailsOnce(StruckSlot slot)
+    private static Func<LocalCloud.Resources.InventoryInstance, string?> FailsOnce(AffectedSlot slot)
     {
         string? first = null;
         return next => (first ??= next.Id) == next.Id ? "gave up waiting for the instance id" : null;
     }
 
-    private static void Hang(StruckSlot slot, bool hangs)
+    private static void Hang(AffectedSlot slot, bool hangs)
     {
         _ = hangs ? slot.Troubles.Impaired.Add(slot.Instance.Id) : slot.Troubles.Impaired.Remove(slot.Instance.Id);
         slot.ConnectAgent(!hangs);

@@ -56,7 +56,7 @@ public sealed class OutagePropertyTests
         await using var lab = await Lab.OpenAsync(WithUsers);
         lab.Begin(TimeSpan.FromHours(1));
         string[] names = ofAZone ? ["es-c1", "es-c2"] : ["es-c1"];
-        var slots = names.Select(name => new StruckSlot(lab, name)).ToList();
+        var slots = names.Select(name => new AffectedSlot(lab, name)).ToList();
         try
         {
             await DeployInVainAsync(lab, outage, slots, inARoll);
@@ -73,12 +73,13 @@ public sealed class OutagePropertyTests
         }
         catch (Exception broken)
         {
-            throw new PromiseBrokenException($"{outage.Name}, zone {ofAZone}, lasts {lasts}, in a roll {inARoll}: {broken}\n{lab.Printed}");
+            throw new GuaranteeViolatedException(
+                $"{outage.Name}, zone {ofAZone}, lasts {lasts}, in a roll {inARoll}: {broken}\n{lab.Printed}");
         }
     }
 
     /// <summary>Deploys a change that removes a login and restarts every node, and asserts that the outage makes it fail.</summary>
-    private static async Task DeployInVainAsync(Lab lab, Outage outage, List<StruckSlot> slots, bool inARoll)
+    private static async Task DeployInVainAsync(Lab lab, Outage outage, List<AffectedSlot> slots, bool inARoll)
     {
         File.WriteAllText(lab.At(Users), Staying);
         lab.ConfigureRecovery("62mb");
@@ -103,7 +104,7 @@ public sealed class OutagePropertyTests
     /// <summary>
     /// Ends the outage and waits, because an instance's console output shows the failure until the start-up script retries.
     /// </summary>
-    private static Task EndAsync(Lab lab, Outage outage, List<StruckSlot> slots)
+    private static Task EndAsync(Lab lab, Outage outage, List<AffectedSlot> slots)
     {
         slots.ForEach(slot => slot.Do(outage.End));
         return lab.Clock.Delay(TimeSpan.FromSeconds(5), lab.Cancellation);
@@ -123,7 +124,7 @@ public sealed class OutagePropertyTests
             PassesOver = lasts ? outage.InVain : [],
             ByHand = [("correct bootCommands", CorrectAsync)],
         };
-        return new Follower(lab, day) { Run = command => RunAsync(lab, command) }.FollowAsync();
+        return new SimulatedOperator(lab, day) { Run = command => RunAsync(lab, command) }.FollowAsync();
 
         static Task CorrectAsync(Lab lab)
         {
@@ -140,7 +141,7 @@ public sealed class OutagePropertyTests
         return await lab.RunAsync(PrintedAdvice.Words(command), new() { Role = role, Printed = printed });
     }
 
-    private static async Task RequireGoodEndAsync(Lab lab, List<StruckSlot> slots, bool losesVolumes)
+    private static async Task RequireGoodEndAsync(Lab lab, List<AffectedSlot> slots, bool losesVolumes)
     {
         var status = await lab.StatusAsync();
         Assert.True(Lab.IsGreenAndComplete(status), "the cluster is not whole");

@@ -47,7 +47,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Deploy_JustAfterTasksCouldNotStart_SucceedsAtTheFirstAttempt(string names)
     {
         await Lab.FillAsync("kept", documents: 20, replicas: 1);
-        var slots = Array.ConvertAll(names.Split(' '), name => new StruckSlot(Lab, name));
+        var slots = Array.ConvertAll(names.Split(' '), name => new AffectedSlot(Lab, name));
         var outage = Outage.Named("out-of-memory");
         foreach (var slot in slots) slot.Do(outage.Begin);
         await Lab.UntilAsync(async () => (await Lab.StoppedTasksAsync()).Count >= 3 * slots.Length);
@@ -118,7 +118,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Fact]
     public async Task Deploy_WhileEbsRefusesOneEnlargement_AppliesAllElseAndTriesAgainLater()
     {
-        var slot = new StruckSlot(Lab, "es-b1");
+        var slot = new AffectedSlot(Lab, "es-b1");
         slot.Troubles.BeingModified.Add(slot.Volume.Id);
         Lab.Set("VolumeSize", "40");
         Lab.Set("SlotsPerZone", "2");
@@ -135,7 +135,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Fact]
     public async Task NewVolume_OfAMemberOrOfALastCopy_IsRefusedAndOnlyTheSecondCanBeConfirmed()
     {
-        var slot = new StruckSlot(Lab, "es-c1");
+        var slot = new AffectedSlot(Lab, "es-c1");
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 0);
         Assert.Contains("it is a working member", (await Lab.RunAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}")).Output);
 
@@ -154,7 +154,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Requests_ForADamagedVolume_FitTheApiModel()
     {
         using var requests = new SentRequests(Lab.Settings.LocalEndpoint);
-        new StruckSlot(Lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("damaged-volume").Begin);
         await Lab.UntilAsync(status => status.Problem?.Name == "volume-damaged");
 
         await Lab.MustAsync($"{GiveUpVolume} --confirm {Lab.ClusterName}");
@@ -169,7 +169,7 @@ public sealed class OutageRecoveryTests : LabScenario
     public async Task Refresh_OfAMemberWithoutAgent_TerminatesItsInstanceOnlyUnderTheRules()
     {
         const string refresh = "RefreshInstances --slot-to-refresh es-c1";
-        var slot = new StruckSlot(Lab, "es-c1");
+        var slot = new AffectedSlot(Lab, "es-c1");
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 0);
         await Lab.SilenceAgentAsync("es-c1");
 
@@ -207,7 +207,7 @@ public sealed class OutageRecoveryTests : LabScenario
     [Fact]
     public async Task Deploy_HeldUpByASlot_AppliesWhatTheNodesTakeAndReportsWhatWaits()
     {
-        new StruckSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
+        new AffectedSlot(Lab, "es-c1").Do(Outage.Named("no-capacity").Begin);
         Directory.CreateDirectory(Lab.At("cluster"));
         File.WriteAllText(Lab.At("cluster/users.yml"), "ann:\n  application: true\n");
         File.WriteAllText(Lab.At("cluster/settings.yml"), "setting.of.a.later.version: 1\n");

@@ -5,7 +5,7 @@ namespace Quorum.Stories.Output;
 /// <summary>Tests that shortened output hides nothing that matters, and that a name cannot add an entry to a list.</summary>
 public sealed class CompleteOutputTests : LabScenario
 {
-    private static RunWatch AtATerminal => new() { Columns = 1000 };
+    private static RunHooks AtATerminal => new() { Columns = 1000 };
 
     [Fact]
     public async Task BriefPlan_AfterChangesByHand_NamesWhatDeployLeaves()

@@ -161,7 +161,7 @@ public sealed class PlantedSecretTests : LabScenario
     private async Task<string> RunWithoutLeakAsync(string command)
     {
         Lab.Copy.Write(Summary, "");
-        var job = new RunWatch
+        var job = new RunHooks
         {
             Columns = 1000,
             Variables = { ["GITHUB_ACTIONS"] = "true", ["GITHUB_STEP_SUMMARY"] = Lab.At(Summary) },

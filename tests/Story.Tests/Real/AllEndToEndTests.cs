@@ -46,7 +46,7 @@ internal static class AllEndToEndTests
         .. On(Nodes(3), CertificateEndToEnd.All),
         .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), LifecycleEndToEnd.All),
         .. On(Nodes(3).With(("BaseImage", LifecycleEndToEnd.Image)), TeamSettingsTests.Trials),
-        .. On(Nodes(3).With(("InfraOptions", BackedUp.Options)), LostRegionTests.Trials),
+        .. On(Nodes(3).With(("InfraOptions", BackedUpCluster.Options)), LostRegionTests.Trials),
         // The .NET client that is available to us supports only Elasticsearch 9.x.
         .. On(Nodes(3, Lab.NextMajor), RotationEndToEnd.All),
         .. On(Nodes(3).With(("InfraOptions", "loadBalancer=true")),
@@ -58,7 +58,7 @@ internal static class AllEndToEndTests
             .. ShipperEndToEnd.All,
         ]),
         .. On(Nodes(3).With(RecoveryRateEndToEnd.Hardware), [RecoveryRateEndToEnd.Trial]),
-        .. On(Nodes(6), [SlipTests.Slips]),
+        .. On(Nodes(6), [UserMistakeTests.Slips]),
         .. On(Nodes(6), [ReshapeTests.Shrink]),
         .. On(Nodes(3), [ReshapeTests.ChangeMasters]),
         .. On(Nodes(3),

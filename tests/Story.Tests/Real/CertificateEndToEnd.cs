@@ -25,7 +25,7 @@ internal static class CertificateEndToEnd
         await lab.UntilAsync(Lab.IsGreenAndComplete);
         Assert.All(await ExpiriesAsync(lab), ends => Assert.Equal(before, ends));
 
-        var seen = await new OutsideClients(lab, application).DuringAsync(() => lab.MustAsync("Deploy"));
+        var seen = await new ExternalClients(lab, application).DuringAsync(() => lab.MustAsync("Deploy"));
 
         Assert.True(seen is { Acknowledged: > 0, Lost: 0, Red: 0 }, $"{seen}");
         Assert.All(await ExpiriesAsync(lab), ends => Assert.True(ends > before.AddDays(364)));
@@ -53,7 +53,8 @@ internal static class CertificateEndToEnd
         var reason = refused.GetBaseException().Message;
         Assert.Contains("the node's certificate expired on", reason);
 
-        var followed = await new Follower(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask)).FollowAsync();
+        var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
+            .FollowAsync();
 
         Assert.Contains("RenewCertificates", followed);
         Assert.Equal(Lab.BookCount, await CountAsync(application));

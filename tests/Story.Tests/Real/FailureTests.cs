@@ -8,7 +8,7 @@ using Quorum.Images;
 using Quorum.Roll;
 using Quorum.Roll.Back;
 using Quorum.Rollout;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 
@@ -236,7 +236,7 @@ internal static class FailureTests
             said.Add(lab.Said.FirstOrDefault(line =>
                 line.Contains($"does not respond: {words}", StringComparison.Ordinal)
                 || line.Contains($"cannot be read: {words}", StringComparison.Ordinal))
-                ?? throw new PromiseBrokenException($"it did not say so: {string.Join("; ", lab.Said)}"));
+                ?? throw new GuaranteeViolatedException($"it did not say so: {string.Join("; ", lab.Said)}"));
         }
         Require((await lab.TasksBySlotAsync()).Count == slots.Count, "a slot runs no task");
         return new(string.Join("; ", said));

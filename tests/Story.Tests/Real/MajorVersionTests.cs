@@ -1,7 +1,7 @@
 using Quorum.Roll;
 using Quorum.Stories.BadDays;
 using Quorum.Stories.Declarations;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 

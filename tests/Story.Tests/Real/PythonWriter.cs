@@ -71,7 +71,7 @@ internal sealed class PythonWriter(Lab lab, string application) : IDisposable
         await _process.StandardInput.WriteLineAsync(JsonSerializer.Serialize(order));
         var answer = await _process.StandardOutput.ReadLineAsync(lab.Cancellation);
 
-        return answer ?? throw new PromiseBrokenException(
+        return answer ?? throw new GuaranteeViolatedException(
             $"the Python client ended: {await _process.StandardError.ReadToEndAsync(lab.Cancellation)}");
     }
 }

@@ -2,7 +2,7 @@ using Quorum.Foundation;
 using Quorum.Rollout;
 using Quorum.Settings;
 using Quorum.Smoke;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 
@@ -144,7 +144,7 @@ internal static class RollTests
 
     internal static ProofResult Proved(DeployRun run)
     {
-        var proof = run.Proof ?? throw new PromiseBrokenException("the roll had no write proof");
+        var proof = run.Proof ?? throw new GuaranteeViolatedException("the roll had no write proof");
         Require(proof.Proved, $"{proof}");
         Require(proof.Red.Count == 0 && proof.RedMoments.Count == 0, $"red: {string.Join("; ", proof.RedMoments)}");
         Require(proof.MostZonesDown <= 1, $"{proof.MostZonesDown} zones missed a node at once");

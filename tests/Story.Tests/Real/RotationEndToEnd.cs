@@ -92,7 +92,8 @@ internal static class RotationEndToEnd
         Assert.Equal(["RenewCertificates"], PrintedAdvice.First((await lab.RunAsync(Resume)).Output)?.Commands);
         Assert.Contains("problem: the nodes' certificates expired on", (await lab.RunAsync("Status")).Output);
 
-        var followed = await new Follower(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask)).FollowAsync();
+        var followed = await new SimulatedOperator(lab, new("expired", "the certificates have expired", _ => Task.CompletedTask))
+            .FollowAsync();
 
         Assert.Null((await lab.OnClusterAsync(cluster => cluster.Secrets.Material.StateAsync(lab.Cancellation)))!.Step);
         Assert.All(await ExpiriesAsync(lab), each => Assert.True(each > ends.AddDays(364)));

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 
@@ -24,7 +24,7 @@ internal sealed class SettledContent(Lab lab)
     }
 
     /// <param name="keepsStreams">True to keep data streams, and the index templates of the same names.</param>
-    /// <exception cref="PromiseBrokenException">The initial content cannot be restored.</exception>
+    /// <exception cref="GuaranteeViolatedException">The initial content cannot be restored.</exception>
     public async Task ResetAsync(bool keepsStreams)
     {
         await ResetSettingsAsync();

@@ -3,7 +3,7 @@ using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
 using Quorum.Cluster.Records;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 
@@ -8,8 +8,8 @@ public sealed class SharedCluster : IAsyncDisposable
 {
     private static readonly TimeSpan TestLimit = TimeSpan.FromMinutes(30);
 
-    private static readonly Place Place =
-        Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? Place.Process : Place.Real;
+    private static readonly LabMode Place =
+        Environment.GetEnvironmentVariable("QUORUM_TRIAL_RUNTIME") == "simulated" ? LabMode.Process : LabMode.Real;
 
     /// <summary>The tests that have run on this cluster, and whether each passed.</summary>
     private readonly OrderedDictionary<string, bool> _held = [];

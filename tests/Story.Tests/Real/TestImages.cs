@@ -23,9 +23,9 @@ internal static class TestImages
             QuorumSettings.TestImages + version,
             QuorumSettings.OfficialImages + version,
         ];
-        using var engine = await LocalEngine.FindAsync(cancellation) ?? throw new PromiseBrokenException("no Docker engine responds");
+        using var engine = await LocalEngine.FindAsync(cancellation) ?? throw new GuaranteeViolatedException("no Docker engine responds");
         return await engine.FirstOfAsync(names, cancellation)
-            ?? throw new PromiseBrokenException($"the engine has none of {string.Join(", ", names)}");
+            ?? throw new GuaranteeViolatedException($"the engine has none of {string.Join(", ", names)}");
     }
 
     /// <summary>Another image under the last of the wanted names: enough for a version that is refused before it is built on.</summary>
@@ -37,7 +37,7 @@ internal static class TestImages
         var names = images.SelectMany(image => image.RepoTags ?? []).ToHashSet();
         if (wanted.Any(names.Contains)) return false;
         var lender = from.FirstOrDefault(names.Contains)
-            ?? throw new PromiseBrokenException($"the engine has none of {string.Join(", ", from)}");
+            ?? throw new GuaranteeViolatedException($"the engine has none of {string.Join(", ", from)}");
         var colon = wanted[^1].LastIndexOf(':');
         await engine.Images.TagImageAsync(
             lender,
@@ -69,7 +69,7 @@ internal static class TestImages
             null,
             new SynchronousProgress<JSONMessage>(message => failed = message.Error?.Message ?? failed),
             cancellation);
-        if (failed.Length > 0) throw new PromiseBrokenException($"the image could not be made: {failed}");
+        if (failed.Length > 0) throw new GuaranteeViolatedException($"the image could not be made: {failed}");
     }
 
     public static async Task RemoveAsync(string name)

@@ -1,6 +1,6 @@
 using Amazon.SimpleSystemsManagement.Model;
 using Quorum.Aws;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real;
 

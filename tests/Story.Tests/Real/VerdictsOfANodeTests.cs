@@ -21,7 +21,7 @@ public sealed class VerdictsOfANodeTests(ITestOutputHelper output)
         http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(login));
 
         var client = new ElasticsearchClient(http, [new($"{node.Scheme}://{node.Authority}")]);
-        var run = new VerdictRun(client, Judges.Name, Number("QUORUM_NODE_SEED", 1));
+        var run = new VerdictRun(client, DefinitionValidators.Name, Number("QUORUM_NODE_SEED", 1));
         await run.RunAsync(Number("QUORUM_NODE_ROUNDS", 200), TestContext.Current.CancellationToken);
 
         foreach (var line in run.Differences.Concat(run.LeftToDeploy).Prepend(run.Summary)) output.WriteLine(line);

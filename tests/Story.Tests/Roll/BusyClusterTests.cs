@@ -110,7 +110,7 @@ public sealed class BusyClusterTests : LabScenario
             var before = await Lab.TasksAsync();
             var (end, canGoOn) = (Lab.Clock.Now + tooShort + TimeSpan.FromSeconds(spare), default(bool?));
             var job =
-                new RunWatch { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanResume };
+                new RunHooks { Variables = { [RunDeadline.JobVariable] = $"{end:O}" }, Ended = results => canGoOn = results.CanResume };
 
             var run = await Lab.RunAsync(["Deploy"], job);
 

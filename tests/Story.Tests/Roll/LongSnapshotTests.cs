@@ -1,6 +1,6 @@
 using Quorum.Elasticsearch;
 using Quorum.Stories.Snapshots;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Roll;
 
@@ -10,7 +10,7 @@ public sealed class LongSnapshotTests : LabScenario
 {
     private const string Restart = "Restart --write-proof false";
 
-    internal override Shape Shape => BackedUp.Shape;
+    internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
     public async Task Roll_WhileItWaitsForASnapshot_OftenPollsOnlyTheStateVersion()

@@ -52,12 +52,12 @@ public sealed class RehearsalParityTests : LabScenario
     [FromNothing]
     public async Task Observation_WhileTwoRepositoriesTakeSnapshots_IsTheSameFieldByField()
     {
-        Lab.Set("InfraOptions", BackedUp.Options);
+        Lab.Set("InfraOptions", BackedUpCluster.Options);
         await Lab.MustAsync("Deploy");
         await Lab.MakeSnapshotsTakeAsync(seconds: 10);
-        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUp.Own}/first");
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Own}/first");
         await Lab.Clock.Delay(TimeSpan.FromSeconds(5), Lab.Cancellation);
-        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUp.Backup}/second");
+        await Lab.SendAsync("PUT", $"/_snapshot/{BackedUpCluster.Backup}/second");
 
         await CompareAsync("Restart --skip-rules no-snapshot-running", expected: [".Backups=second", ".SnapshotsInFlight=2"]);
     }

@@ -12,7 +12,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
     {
         await Lab.DeployAsync();
         using var http = await Lab.HttpAsync();
-        var clients = new OutsideClients(Lab, http);
+        var clients = new ExternalClients(Lab, http);
         await Lab.PutAsync("/old", """{"settings":{"index.routing.allocation.include._tier_preference":"data_warm,data_hot"}}""");
 
         await ReshapeAsync(clients, Tiers(warm: 1), handovers: 1, "es-?0", "es-hot-?1", "es-warm-?1");
@@ -35,7 +35,7 @@ public sealed partial class ReshapeScenarioTests(ITestOutputHelper output) : Lab
         """.ReplaceLineEndings("");
 
     /// <param name="slots">The slots expected after the change, with ? as a placeholder for each zone's letter.</param>
-    private async Task ReshapeAsync(OutsideClients clients, string groups, int handovers, params string[] slots)
+    private async Task ReshapeAsync(ExternalClients clients, string groups, int handovers, params string[] slots)
     {
         Lab.Copy.Configure(("NodeGroups", groups));
         var plan = await Lab.PlanAsync();

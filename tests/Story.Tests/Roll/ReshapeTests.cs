@@ -29,7 +29,7 @@ public sealed class ReshapeTests : LabScenario
     {
         await Lab.DeployAsync();
         using var http = await Lab.HttpAsync();
-        var clients = new OutsideClients(Lab, http);
+        var clients = new ExternalClients(Lab, http);
 
         foreach (var change in (Func<Task>[])[MastersComeAsync, MastersGoAsync])
         {
@@ -60,7 +60,7 @@ public sealed class ReshapeTests : LabScenario
     {
         await lab.MustDeployAsync();
         using var http = await lab.HttpAsync();
-        var clients = new OutsideClients(lab, http);
+        var clients = new ExternalClients(lab, http);
         lab.Set("InfraOptions", "dedicatedMasters=true");
         var on = await KilledAtEachStepAsync(lab, clients, Masters, handovers: 1);
         lab.Set("InfraOptions", "");
@@ -68,7 +68,7 @@ public sealed class ReshapeTests : LabScenario
         return new($"on: {on}. Off: {off}");
     }
 
-    private static async Task<string> KilledAtEachStepAsync(Lab lab, OutsideClients clients, string[] masters, int handovers)
+    private static async Task<string> KilledAtEachStepAsync(Lab lab, ExternalClients clients, string[] masters, int handovers)
     {
         KilledRunner run = null!;
         var seen = await clients.DuringAsync(async () =>

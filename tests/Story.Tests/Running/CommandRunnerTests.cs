@@ -36,11 +36,11 @@ public sealed class CommandRunnerTests : LabScenario
     [Fact]
     public void Commands_AndTheProductsTargets_AreTheSame()
     {
-        var product = Given.Program.BaseType!;
+        var product = TestInput.Program.BaseType!;
         var targets = product.GetInterfaces().Prepend(product).SelectMany(type => type.GetProperties())
             .Where(property => property.PropertyType.Name == "Target")
             .Select(property => property.Name);
-        var commands = new TargetCommands(Given.Read("")).Of(targets);
+        var commands = new TargetCommands(TestInput.Read("")).Of(targets);
 
         // Two targets have no command class: Deploy only depends on other targets, and Docs runs before the settings are read.
         Assert.Equal(["Deploy", "Docs"], targets.Except(commands.Select(command => command.Name)).Order());
@@ -51,7 +51,7 @@ public sealed class CommandRunnerTests : LabScenario
     public void Options_OfEveryCommand_AreParametersOfTheBuild() => Assert.All(
         Types.SelectMany(type => type.GetConstructors().Single().GetParameters()),
         option => Assert.Equal(
-            Assert.Single(Given.Build.Parameters, each => each.Name == option.Name).Kind == ParameterKind.Switch
+            Assert.Single(TestInput.Build.Parameters, each => each.Name == option.Name).Kind == ParameterKind.Switch
                 ? typeof(bool)
                 : typeof(string),
             option.ParameterType));
@@ -72,7 +72,7 @@ public sealed class CommandRunnerTests : LabScenario
             string[] values = option.IsSwitch ? ["true", "false"] : ["one", "two"];
             foreach (var value in values)
             {
-                var command = CommandOf(option.Command, Given.Read($"--{option.Name} {value}"));
+                var command = CommandOf(option.Command, TestInput.Read($"--{option.Name} {value}"));
                 Assert.Equal(value, $"{option.Command.GetProperty(option.Name)!.GetValue(command)}", ignoreCase: true);
             }
         });
@@ -203,13 +203,13 @@ public sealed class CommandRunnerTests : LabScenario
     private List<Command> Examples() =>
     [
         .. from type in Types
-           let bare = CommandOf(type, Given.Read(""))
-           let input = Given.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = Lab.Root }
+           let bare = CommandOf(type, TestInput.Read(""))
+           let input = TestInput.Read($"{bare.Name} {bare.Example}".TrimEnd()) with { Root = Lab.Root }
            select input.Problems.Count == 0 ? CommandOf(type, input) : throw new InputException(input.Problems),
     ];
 
     private static Command CommandOf(Type type, BuildInput input) =>
-        new TargetCommands(input).Of(Given.Build.Targets).Single(command => command.GetType() == type);
+        new TargetCommands(input).Of(TestInput.Build.Targets).Single(command => command.GetType() == type);
 
     private async Task RunAsync(Command command, QuorumSettings? settings = null, bool dryRun = false)
     {

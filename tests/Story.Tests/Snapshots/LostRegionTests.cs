@@ -1,6 +1,6 @@
 using Quorum.Stories.Real;
 using Quorum.Stories.Restore;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Snapshots;
 
@@ -19,7 +19,7 @@ public sealed class LostRegionTests : LabScenario
         new("region-lost", "the runbook rebuilds the cluster from the second folder, and an application logs in", RebuildAsync),
     ];
 
-    internal override Shape Shape => BackedUp.Shape;
+    internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
     public async Task Cluster_WhoseRegionIsLost_IsRebuiltAndNeitherTouchesTheOthersBackups()

@@ -4,7 +4,7 @@ using Quorum.LocalCloud.Elasticsearch;
 using Quorum.LocalCloud.Iam;
 using Quorum.Settings;
 using Quorum.Snapshots;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Snapshots;
 
@@ -23,7 +23,7 @@ public sealed class OtherAccountTests : LabScenario
 
     private BackupPermissions Rights => BackupPermissions.Of(Lab.Settings.Infra)!;
 
-    private OtherBucket AsPrinted => new(Bucket, "eu-west-3", "222222222222", Rights.BucketPolicy) { Key = (Key, Rights.KeyPolicy!) };
+    private ExternalBucket AsPrinted => new(Bucket, "eu-west-3", "222222222222", Rights.BucketPolicy) { Key = (Key, Rights.KeyPolicy!) };
 
     [Theory]
     [InlineData("nothing")]

@@ -1,14 +1,14 @@
 using Quorum.Foundation;
 using Quorum.Models.Kernel;
 using Quorum.Snapshots;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Snapshots;
 
 /// <summary>A restore with --restore-before uses the newest snapshot that cannot contain a write from after the given time.</summary>
 public sealed class RestoreTimeTests : LabScenario
 {
-    internal override Shape Shape => BackedUp.Shape;
+    internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
     public async Task Restore_BeforeAnyTime_UsesTheLastSnapshotThatHadFinished()

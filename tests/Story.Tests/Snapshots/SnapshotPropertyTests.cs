@@ -3,8 +3,8 @@ using Quorum.LocalCloud.CloudWatch;
 using Quorum.LocalCloud.Elasticsearch;
 using Quorum.Models.Elasticsearch;
 using Quorum.Models.Kernel;
-using static Quorum.Stories.Snapshots.BackedUp;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Snapshots;
 
@@ -26,7 +26,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
 
     private SimulatedNodes Nodes => Lab.World.Get<SimulatedNodes>();
 
-    internal override Shape Shape => BackedUp.Shape;
+    internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
     [Trait(Tier.Name, Tier.EveryCommit)]
@@ -55,7 +55,7 @@ public sealed class SnapshotPropertyTests(ITestOutputHelper output) : LabScenari
     {
         await Lab.SendAsync("DELETE", $"/_slm/policy/{repository}-frequent");
 
-        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => RunAsync(days: 1, daysBetweenRolls: 7, seed: 1));
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => RunAsync(days: 1, daysBetweenRolls: 7, seed: 1));
         await Lab.PassAsync(TimeSpan.FromHours(1));
         await Lab.UntilAlarmAsync(alarm, "ALARM");
         var smoke = await Lab.RunAsync("Smoke");

@@ -1,6 +1,6 @@
 using Quorum.Infra.Config;
 using Quorum.Snapshots;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Snapshots;
 

@@ -1,5 +1,5 @@
 using Quorum.Stories.Restore;
-using static Quorum.Stories.Snapshots.BackedUp;
+using static Quorum.Stories.Snapshots.BackedUpCluster;
 
 namespace Quorum.Stories.Snapshots;
 

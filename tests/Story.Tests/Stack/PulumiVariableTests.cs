@@ -12,7 +12,7 @@ public sealed class PulumiVariableTests : LabScenario
         string[] harmful = ["PULUMI_OPTION_TARGET", "PULUMI_OPTION_OF_A_LATER_VERSION", "PULUMI_SKIP_CHECKPOINTS"];
         string[] harmless = ["PULUMI_OPTION_POLICY_PACK", "PULUMI_PLUGIN_DOWNLOAD_URL_OVERRIDES", "TEAMS_OWN"];
         await Lab.MustAsync("LocalUp");
-        using var aws = new OnAws(Lab);
+        using var aws = new FakeAwsAccount(Lab);
         foreach (var name in harmful.Concat(harmless)) aws.Set(name, Value);
 
         var run = await Lab.RunAsync("ProvisionInfra --dry-run");

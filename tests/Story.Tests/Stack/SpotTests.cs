@@ -145,7 +145,7 @@ public sealed class SpotTests : CompanyScenario
         var revisions = Lab.Revisions(await Lab.TasksAsync());
         Lab.ConfigureRecovery("70mb");
         await Lab.MustAsync("Deploy");
-        new Crew(Lab).RecordAsTheLastRelease();
+        new SimulatedTeam(Lab).RecordAsTheLastRelease();
         await MoveToSpotAsync(Lab);
         await new Runner { DiesAfter = Terminate }.RunAsync(() => Lab.RunAsync("Deploy"));
         await Lab.PassAsync(TimeSpan.FromMinutes(20));
@@ -176,7 +176,7 @@ public sealed class SpotTests : CompanyScenario
     public async Task Slot_WithoutAnInstance_IsCorrectedByProvisionInfra()
     {
         await MoveToSpotAsync(Lab);
-        var slot = new StruckSlot(Lab, "es-c1");
+        var slot = new AffectedSlot(Lab, "es-c1");
         slot.Do(Outage.Named("zone-gone").Begin);
         Assert.Contains("Spot instances of es-a1, es-b1 at", await InTheWorkflowAsync("Status"));
 

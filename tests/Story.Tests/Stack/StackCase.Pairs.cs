@@ -3,7 +3,7 @@ using Quorum.LocalCloud.Apply;
 using Quorum.Models.Kernel;
 using Quorum.Roll;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Stack;
 
@@ -79,7 +79,7 @@ internal sealed partial class StackCase
     // Launch templates and Auto Scaling groups are excluded. The embedded AWS lists them only with their instances, and the other team has
     // no instances in this test.
     private bool CanBeTaken(StackPoint point) =>
-        point.Mishap is Mishap.Refused or Mishap.DeadBefore
+        point.Mishap is CallFault.Refused or CallFault.DeadBefore
         && change.Command == "ProvisionInfra"
         && _applied[point.Resource] is { Type: not (ResourceTypes.Template or ResourceTypes.Group) } resource
         && ResourceTypes.UniquelyNamed.ContainsKey(resource.Type);

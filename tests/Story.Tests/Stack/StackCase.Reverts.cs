@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Quorum.LocalCloud.Apply;
 using Quorum.LocalCloud.Resources;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Stack;
 
@@ -39,8 +39,8 @@ internal sealed partial class StackCase
         var before = VolumeIds();
         await (point.Mishap switch
         {
-            Mishap.Refused => RefuseAsync(point),
-            Mishap.Unanswered => LoseTheCreateAsync(point),
+            CallFault.Refused => RefuseAsync(point),
+            CallFault.Unanswered => LoseTheCreateAsync(point),
             _ => DieAsync(point),
         });
 

@@ -9,14 +9,14 @@ using Quorum.Provisioning;
 using Quorum.Roll;
 using Quorum.Stack;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Stack;
 
-internal enum Mishap { Refused, DeadBefore, DeadAfter, Unanswered }
+internal enum CallFault { Refused, DeadBefore, DeadAfter, Unanswered }
 
 /// <param name="Place">The index of the resource's API call among all writes of the command.</param>
-internal sealed record StackPoint(string Resource, int Place, Mishap Mishap);
+internal sealed record StackPoint(string Resource, int Place, CallFault Mishap);
 
 /// <summary>
 /// Checks that a stack change can be finished after a failed call, a killed run or a lost response at any resource. The first suggested
@@ -66,7 +66,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         trial.Points.AddRange(
             from write in runner.Writes.Index()
             where write.Item.Resource is not null
-            from mishap in Enum.GetValues<Mishap>()
+            from mishap in Enum.GetValues<CallFault>()
             select new StackPoint(write.Item.Resource!, write.Index, mishap));
         trial._done = await lab.SaveAsync();
         return trial;
@@ -88,8 +88,8 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
         await lab.RestoreAsync(start);
         var said = await (point.Mishap switch
         {
-            Mishap.Refused => RefuseAsync(point),
-            Mishap.Unanswered => LoseTheResponseAsync(point),
+            CallFault.Refused => RefuseAsync(point),
+            CallFault.Unanswered => LoseTheResponseAsync(point),
             _ => DieAsync(point),
         });
         RequireClosedBucket();
@@ -176,7 +176,7 @@ internal sealed partial class StackCase(Lab lab, StackChange change, SavedState 
 
     private async Task<string?> DieAsync(StackPoint point)
     {
-        var runner = new Runner(point.Place, isWritten: point.Mishap == Mishap.DeadAfter);
+        var runner = new Runner(point.Place, isWritten: point.Mishap == CallFault.DeadAfter);
         await runner.RunAsync(() => RunAsync(change.Command));
         Require(runner.IsDead && runner.Writes[^1].Resource == point.Resource, "the command wrote in another order than before");
 

@@ -83,9 +83,9 @@ public sealed class StackPropertyTests
         Assert.Contains("already exists", await FailureAsync("role-task", DropThePendingCreateAndTheTags));
         Assert.Contains("is locked by", await FailureAsync("vpc", DropTheNote));
 
-        var killed = trial.Points.Single(each => each is { Resource: "role-task", Mishap: Mishap.DeadBefore });
+        var killed = trial.Points.Single(each => each is { Resource: "role-task", Mishap: CallFault.DeadBefore });
         var pair = new FaultPair(killed, SecondFault.RefreshFails, IsNameTaken: true);
-        var broken = await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.CheckAsync(pair, DropTheDoubt));
+        var broken = await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.CheckAsync(pair, DropTheDoubt));
         Assert.Contains("another team's role-task was changed", broken.Message);
 
         void DropTheDoubt()
@@ -106,8 +106,8 @@ public sealed class StackPropertyTests
 
         async Task<string> FailureAsync(string resource, Action bug)
         {
-            var point = trial.Points.Single(each => each.Resource == resource && each.Mishap == Mishap.DeadAfter);
-            return (await Assert.ThrowsAsync<PromiseBrokenException>(() => trial.CheckAsync(point, bug))).Message;
+            var point = trial.Points.Single(each => each.Resource == resource && each.Mishap == CallFault.DeadAfter);
+            return (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => trial.CheckAsync(point, bug))).Message;
         }
     }
 

@@ -46,7 +46,7 @@ public sealed class TargetGroupTests : CompanyScenario
     {
         await ProvisionAsync(loadBalancer: "false");
         Attach("es-b1", TeamsBalancer.GroupArn.Replace(TeamsBalancer.Name, $"{Lab.ClusterName}-es"));
-        new StruckSlot(Lab, "es-b1").Do(slot => slot.TerminateInstance());
+        new AffectedSlot(Lab, "es-b1").Do(slot => slot.TerminateInstance());
         await Lab.UntilAsync(status => status.Problem?.Name == "no-instance");
         Assert.Matches("(?s)target groups not found.*→ [^\n]*ProvisionInfra", await InTheWorkflowAsync("Status"));
 

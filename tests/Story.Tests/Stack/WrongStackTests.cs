@@ -37,8 +37,8 @@ public sealed class WrongStackTests : LabScenario
     {
         await Lab.MustAsync("LocalUp");
         using var clients = new AwsClients(Lab.Settings);
-        using var aws = new OnAws(Lab);
-        Lab.Set("InfraOptions", $"{OnAws.Backend};alarmEmails=ops@example.org;allow=ecs-cluster+vpc");
+        using var aws = new FakeAwsAccount(Lab);
+        Lab.Set("InfraOptions", $"{FakeAwsAccount.Backend};alarmEmails=ops@example.org;allow=ecs-cluster+vpc");
         if (stack == "new") await new StackRecord(new("local", "s3://former"), []).WriteAsync(clients.Ssm, Lab.Settings);
         else aws.Pulumi.State = Recorded.Text(9, "state");
 

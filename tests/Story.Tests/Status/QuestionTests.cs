@@ -5,21 +5,21 @@ namespace Quorum.Stories.Status;
 /// <summary>Checks that common questions about a running cluster get a readable answer, and that the suggested commands work.</summary>
 public sealed class QuestionTests : LabScenario
 {
-    internal override Shape Shape => BackedUp.Shape;
+    internal override Shape Shape => BackedUpCluster.Shape;
 
     [Fact]
     public async Task SnapshotList_OfTwoRepositories_ShowsAgeAndSizeAndTakesNone()
     {
         await Lab.FillAsync("notes", Lab.BookCount, replicas: 1);
         await Lab.MustAsync("Snapshot");
-        var own = await Lab.SnapshotNamesAsync(BackedUp.Own);
+        var own = await Lab.SnapshotNamesAsync(BackedUpCluster.Own);
 
         var listed = (await Lab.MustAsync("Snapshot --snapshot-list")).Output;
 
-        Assert.All(own.Concat(await Lab.SnapshotNamesAsync(BackedUp.Backup)), name => Assert.Contains(name, listed));
+        Assert.All(own.Concat(await Lab.SnapshotNamesAsync(BackedUpCluster.Backup)), name => Assert.Contains(name, listed));
         Assert.Matches(@"quorum-backup: \d+ snapshots\n.* UTC .* ago +SUCCESS +[1-9]\d* [KM]iB +quorum-manual-", listed);
         Assert.Contains(own[^1], (await Lab.MustAsync("Snapshot --snapshot-list --dry-run")).Output);
-        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUp.Own));
+        Assert.Equal(own, await Lab.SnapshotNamesAsync(BackedUpCluster.Own));
     }
 
     [Theory]

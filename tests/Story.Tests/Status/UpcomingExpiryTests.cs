@@ -126,7 +126,7 @@ public sealed partial class UpcomingExpiryTests : LabScenario
     private async Task OpenLastLinkAsync()
     {
         var mails = RepositoryCopy.Read(Path.Combine(Lab.Settings.LocalFolder, "mail", "ann@example.org.txt"));
-        using var browser = new HttpClient(Wire.Through(new SocketsHttpHandler { UseProxy = false }));
+        using var browser = new HttpClient(HttpTransport.Through(new SocketsHttpHandler { UseProxy = false }));
         await browser.GetStringAsync(Link().Matches(mails)[^1].Value);
     }
 

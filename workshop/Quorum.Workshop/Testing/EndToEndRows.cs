@@ -42,8 +42,8 @@ internal sealed class EndToEndRows(ArtifactStore artifacts, Action<string> say)
 
         var verdict = result.End switch
         {
-            TestEnd.Passed => Held,
-            TestEnd.Failed => Broken,
+            TestOutcome.Passed => Held,
+            TestOutcome.Failed => Broken,
             _ => NotRun,
         };
         var row = _rows[name] with { Verdict = verdict, Seconds = result.Seconds, Saw = result.Reason.Split("   at ")[0].Trim() };

@@ -14,7 +14,7 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
         from test in _cases.Values
         where !_ended.Contains(test.ID)
         let reason = _names.ContainsKey(test.ID) ? "the test started but did not finish" : "the test was selected but did not run"
-        select new TestResult(Short(test, test.DisplayName), TestEnd.Failed, reason) { Case = test };
+        select new TestResult(Short(test, test.DisplayName), TestOutcome.Failed, reason) { Case = test };
 
     public static bool IsMessage(string line) => line.StartsWith("{\"$type\"", StringComparison.Ordinal) && line.EndsWith('}');
 
@@ -27,14 +27,14 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
         var type = $"{message["$type"]}";
         if (type == "test-starting") _names[$"{message["TestCaseUniqueID"]}"] = $"{message["TestDisplayName"]}";
         if (type == "error" || type.EndsWith("cleanup-failure", StringComparison.Ordinal))
-            return new(type, TestEnd.Failed, Failure(message));
+            return new(type, TestOutcome.Failed, Failure(message));
 
         return type switch
         {
-            "test-passed" => Ended(message, TestEnd.Passed, ""),
-            "test-failed" => Ended(message, TestEnd.Failed, Failure(message)),
-            "test-skipped" => Ended(message, TestEnd.Skipped, $"{message["Reason"]}"),
-            "test-not-run" => Ended(message, TestEnd.Skipped, "the test runs only when it is selected by name"),
+            "test-passed" => Ended(message, TestOutcome.Passed, ""),
+            "test-failed" => Ended(message, TestOutcome.Failed, Failure(message)),
+            "test-skipped" => Ended(message, TestOutcome.Skipped, $"{message["Reason"]}"),
+            "test-not-run" => Ended(message, TestOutcome.Skipped, "the test runs only when it is selected by name"),
             _ => null,
         };
     }
@@ -45,7 +45,7 @@ internal sealed class ResultReader(IEnumerable<TestCase> chosen)
     private static string Failure(JsonNode message) =>
         string.Join('\n', message["Messages"]!.AsArray().Concat(message["StackTraces"]!.AsArray()));
 
-    private TestResult Ended(JsonNode message, TestEnd end, string reason)
+    private TestResult Ended(JsonNode message, TestOutcome end, string reason)
     {
         var test = _cases[$"{message["TestCaseUniqueID"]}"];
         _ended.Add(test.ID);

@@ -50,7 +50,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
         var missing = reader.Missing.ToList();
         if (exit != 0 && (!hasFailed || missing.Count > 0))
-            Report(new(part, TestEnd.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
+            Report(new(part, TestOutcome.Failed, $"it ended with exit code {exit}:\n{string.Join('\n', log.TakeLast(LastLines))}"));
         missing.ForEach(Report);
         File.WriteAllLines($"{files}.log", log);
 
@@ -62,7 +62,7 @@ internal sealed class TestProgram(string root, string project, IReadOnlyDictiona
 
         void Report(TestResult result)
         {
-            hasFailed |= result.End == TestEnd.Failed;
+            hasFailed |= result.End == TestOutcome.Failed;
             log.Add($"{result.End} in {result.Seconds:0.0} s: {result.Name}\n{result.Reason}\n{result.Output}".TrimEnd());
             ended(result);
         }

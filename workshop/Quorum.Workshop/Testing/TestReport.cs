@@ -9,29 +9,29 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
 {
     private const int SlowestShown = 10, NameColumns = 130;
 
-    public string Counts => $"{Count(TestEnd.Passed)} passed, {Count(TestEnd.Failed)} failed, {Count(TestEnd.Skipped)} skipped";
+    public string Counts => $"{Count(TestOutcome.Passed)} passed, {Count(TestOutcome.Failed)} failed, {Count(TestOutcome.Skipped)} skipped";
 
     public IEnumerable<string> Lines => [.. Slowest(), .. Skipped(), .. CaseCounts(), Counts];
 
     /// <exception cref="StageException">A test failed, or none ran.</exception>
     public void RequireSuccess()
     {
-        if (Count(TestEnd.Failed) is > 0 and var failed)
+        if (Count(TestOutcome.Failed) is > 0 and var failed)
             throw new StageException($"{Durations.Count(failed, "test")} failed.", "their output is in artifacts/tests");
-        if (Count(TestEnd.Passed) == 0) throw new StageException("No test ran.", $"{Advice.To("Test")} runs the quick tests");
+        if (Count(TestOutcome.Passed) == 0) throw new StageException("No test ran.", $"{Advice.To("Test")} runs the quick tests");
     }
 
     /// <exception cref="StageException">A test was skipped.</exception>
     public void RequireNoneSkipped()
     {
-        if (Count(TestEnd.Skipped) is > 0 and var skipped)
+        if (Count(TestOutcome.Skipped) is > 0 and var skipped)
             throw new StageException($"{Durations.Count(skipped, "test")} did not run.", "the lines that begin with Skipped say why");
     }
 
     /// <summary>Lists each reason for skipping tests, with the affected test classes. The most frequent reason comes first.</summary>
     public IEnumerable<string> Skipped()
     {
-        var reasons = Results.Where(test => test.End == TestEnd.Skipped).GroupBy(test => test.Reason)
+        var reasons = Results.Where(test => test.End == TestOutcome.Skipped).GroupBy(test => test.Reason)
             .OrderByDescending(tests => tests.Count())
             .ThenBy(tests => tests.Key, StringComparer.Ordinal);
 
@@ -50,7 +50,7 @@ internal sealed partial record TestReport(IReadOnlyList<TestResult> Results)
         group int.Parse(line.Groups["count"].Value, CultureInfo.InvariantCulture) by line.Groups["what"].Value into counts
         select $"Ran {counts.Sum()} {counts.Key}";
 
-    private int Count(TestEnd end) => Results.Count(result => result.End == end);
+    private int Count(TestOutcome end) => Results.Count(result => result.End == end);
 
     private IEnumerable<string> Slowest() => Results.OrderByDescending(test => test.Seconds).Take(SlowestShown)
         .Select(test => $"{test.Seconds,6:0.0} s  {test.Name[..Math.Min(test.Name.Length, NameColumns)]}")

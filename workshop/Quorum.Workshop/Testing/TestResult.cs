@@ -1,10 +1,10 @@
 namespace Quorum.Workshop.Testing;
 
-internal enum TestEnd { Passed, Failed, Skipped }
+internal enum TestOutcome { Passed, Failed, Skipped }
 
 /// <param name="Name">The test's name, with its class and arguments but without the namespace.</param>
 /// <param name="Reason">Why the test failed or was skipped.</param>
-internal sealed record TestResult(string Name, TestEnd End, string Reason = "")
+internal sealed record TestResult(string Name, TestOutcome End, string Reason = "")
 {
     /// <summary>The test case, or null if the test program itself failed.</summary>
     public TestCase? Case { get; init; }

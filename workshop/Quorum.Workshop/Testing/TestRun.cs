@@ -141,7 +141,7 @@ internal sealed class TestRun(string root, string label, Action<string> say)
             own.Add(result);
             _results.Enqueue(result);
             Ended?.Invoke(result);
-            if (result.End != TestEnd.Failed) return;
+            if (result.End != TestOutcome.Failed) return;
 
             say($"{result.Name} [FAIL]\n{string.Join('\n', result.Reason.Split('\n').Take(FailureLines))}");
         }

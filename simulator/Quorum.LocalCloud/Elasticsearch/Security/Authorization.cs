@@ -68,7 +68,7 @@ internal static class Authorization
         if (Privileges.IsOfCluster(action) || (CompositeActions.Contains(action) && caller.May(action))) Require(caller, action);
         else if (SingleIndexActions.Contains(action)) RequireOnOne(caller, action, call["index"]!);
         // Only explicitly named indices are checked, because a wildcard expands only to indices that the caller may access.
-        else Require(caller, action, [.. new IndexChoice(call, route).Named]);
+        else Require(caller, action, [.. new IndexExpression(call, route).Named]);
     }
 
     private static bool IsSelfService(Caller caller, string action, RestCall call) => action switch

@@ -21,7 +21,7 @@ internal sealed class RequestQueue(
     private const int MostPauses = 10;
 
     private readonly SemaphoreSlim _commandLimit = new(concurrency);
-    private readonly List<Waiting> _waiting = [];
+    private readonly List<PendingRequest> _waiting = [];
     private bool _isGathering;
 
     /// <summary>Whether each request gets its own SSM command, for a bastion that accepts only one request at a time.</summary>
@@ -30,7 +30,7 @@ internal sealed class RequestQueue(
     /// <summary>Queues a request and returns its response. A request that is cancelled while it is queued is never sent.</summary>
     public async Task<BastionResponse> EnqueueAsync(BastionRequest request, CancellationToken cancellation)
     {
-        var waiting = new Waiting(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
+        var waiting = new PendingRequest(request, new(TaskCreationOptions.RunContinuationsAsynchronously));
         await using var cancelled = cancellation.Register(() => waiting.Answer.TrySetCanceled(cancellation));
 
         lock (_waiting)
@@ -66,7 +66,7 @@ internal sealed class RequestQueue(
         }
     }
 
-    private (List<Waiting> Batch, bool IsLast) Take()
+    private (List<PendingRequest> Batch, bool IsLast) Take()
     {
         lock (_waiting)
         {
@@ -84,7 +84,7 @@ internal sealed class RequestQueue(
         }
     }
 
-    private bool MayJoin(List<Waiting> batch, Waiting next)
+    private bool MayJoin(List<PendingRequest> batch, PendingRequest next)
     {
         if (batch.Count >= MostRequests) return false;
 
@@ -94,7 +94,7 @@ internal sealed class RequestQueue(
         return !SendsSingly && next.Request.MayShareWith(batch[0].Request);
     }
 
-    private async Task SendAsync(List<Waiting> batch)
+    private async Task SendAsync(List<PendingRequest> batch)
     {
         using var nobodyWaits = new CancellationTokenSource();
         var sending = batch.Count == 0 ? Task.CompletedTask : AnswerAsync(batch, nobodyWaits.Token);
@@ -108,7 +108,7 @@ internal sealed class RequestQueue(
         _commandLimit.Release();
     }
 
-    private async Task AnswerAsync(List<Waiting> batch, CancellationToken nobodyWaits)
+    private async Task AnswerAsync(List<PendingRequest> batch, CancellationToken nobodyWaits)
     {
         try
         {
@@ -121,5 +121,5 @@ internal sealed class RequestQueue(
         }
     }
 
-    private sealed record Waiting(BastionRequest Request, TaskCompletionSource<BastionResponse> Answer);
+    private sealed record PendingRequest(BastionRequest Request, TaskCompletionSource<BastionResponse> Answer);
 }

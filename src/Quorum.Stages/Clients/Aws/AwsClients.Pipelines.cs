@@ -32,7 +32,7 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class S3Client(AmazonS3Config config, AwsPace pace) : AmazonS3Client(config)
+    private sealed class S3Client(AmazonS3Config config, AwsRateLimiter pace) : AmazonS3Client(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
@@ -41,7 +41,7 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class KmsClient(AmazonKeyManagementServiceConfig config, AwsPace pace) : AmazonKeyManagementServiceClient(config)
+    private sealed class KmsClient(AmazonKeyManagementServiceConfig config, AwsRateLimiter pace) : AmazonKeyManagementServiceClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {
@@ -131,7 +131,7 @@ public sealed partial class AwsClients
         }
     }
 
-    private sealed class LogsClient(AmazonCloudWatchLogsConfig config, AwsPace pace) : AmazonCloudWatchLogsClient(config)
+    private sealed class LogsClient(AmazonCloudWatchLogsConfig config, AwsRateLimiter pace) : AmazonCloudWatchLogsClient(config)
     {
         protected override void CustomizeRuntimePipeline(RuntimePipeline pipeline)
         {

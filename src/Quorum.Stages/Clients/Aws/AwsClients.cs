@@ -30,7 +30,7 @@ public sealed partial class AwsClients : IDisposable
     private readonly List<IDisposable> _created = [];
     private readonly Lock _lock = new();
     private readonly UserCredentials _user = new();
-    private readonly AwsPace _pace = new();
+    private readonly AwsRateLimiter _pace = new();
     private readonly KnownParameters _parameters = new();
     private readonly QuorumSettings _settings;
     private IAmazonECS? _ecs;
@@ -48,10 +48,10 @@ public sealed partial class AwsClients : IDisposable
     internal AWSCredentials? Role { get; set; }
 
     /// <summary>Receives a notification from the AWS and Elasticsearch clients before each write request.</summary>
-    internal ChangeWatch Changes { get; } = new();
+    internal WriteNotifier Changes { get; } = new();
 
     /// <summary>The cache of what this run has read through these clients.</summary>
-    internal Facts Facts { get; } = new(() => Wire.Clock.Now, MayBeTransient);
+    internal Facts Facts { get; } = new(() => HttpTransport.Clock.Now, MayBeTransient);
 
     /// <summary>Checks the cluster's lock before each change. It is set only while a run holds the lock.</summary>
     internal CallPermit? Permit { get; set; }
@@ -119,7 +119,7 @@ public sealed partial class AwsClients : IDisposable
     {
         var isLocal = _settings.Cloud == CloudKind.Local;
         var key = Role ?? (isLocal ? LocalCredentials : _user);
-        var wire = Wire.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
+        var wire = HttpTransport.Through(CaBundle.Handler(new() { UseProxy = !isLocal }));
         if (check is not null) wire = LockFence.Checking(check, wire);
         var signing = new SigningHandler(key, IsGlobal(service) ? GlobalRegion : _settings.Region, service) { InnerHandler = wire };
         var paced = new PacedHandler(_pace, service) { InnerHandler = signing };
@@ -159,7 +159,7 @@ public sealed partial class AwsClients : IDisposable
 
     private T Fenced<T>(T config) where T : ClientConfig
     {
-        config.HttpClientFactory = new LockFence.Http();
+        config.HttpClientFactory = new LockFence.CheckingClientFactory();
         return Configure(config);
     }
 

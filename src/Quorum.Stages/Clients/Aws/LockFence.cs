@@ -23,7 +23,8 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
     private static readonly AsyncLocal<Action?> Check = new();
 
     /// <summary>
-    /// Adds the lock check to a client. The client's configuration must also use <see cref="Http"/> as its HTTP client factory.
+    /// Adds the lock check to a client. The client's configuration must also use
+    /// <see cref="CheckingClientFactory"/> as its HTTP client factory.
     /// </summary>
     public static void AddTo(RuntimePipeline pipeline, CallPermit permit) =>
         pipeline.AddHandlerBefore<RetryHandler>(new LockFence(permit));
@@ -36,13 +37,13 @@ internal sealed class LockFence(CallPermit permit) : PipelineHandler
     }
 
     /// <summary>Creates HTTP clients that behave like the SDK's own, but also check the lock.</summary>
-    internal sealed class Http : SdkHttp
+    internal sealed class CheckingClientFactory : SdkHttp
     {
         public override string GetConfigUniqueString(IClientConfig clientConfig) =>
-            $"{base.GetConfigUniqueString(clientConfig)} {Wire.Rehearsed is null}";
+            $"{base.GetConfigUniqueString(clientConfig)} {HttpTransport.Rehearsed is null}";
 
         protected override HttpMessageHandler Around(HttpMessageHandler wire) =>
-            new CheckingHandler(() => Check.Value) { InnerHandler = Wire.Through(wire) };
+            new CheckingHandler(() => Check.Value) { InnerHandler = HttpTransport.Through(wire) };
     }
 
     /// <summary>Wraps the handler of a non-SDK client so that it checks the lock before each attempt.</summary>

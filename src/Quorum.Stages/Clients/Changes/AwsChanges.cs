@@ -7,7 +7,7 @@ using Amazon.SimpleSystemsManagement.Model;
 namespace Quorum.Clients.Changes;
 
 /// <summary>Calls a listener before each write to AWS. Any request that is not known to be harmless counts as a write.</summary>
-internal sealed class AwsChanges(ChangeWatch watch) : PipelineHandler
+internal sealed class AwsChanges(WriteNotifier watch) : PipelineHandler
 {
     private static readonly string[] Reading = ["Describe", "Get", "BatchGet", "BatchCheck", "List", "Filter"];
 

@@ -1,7 +1,7 @@
 namespace Quorum.Clients.Changes;
 
 /// <summary>Calls a listener before each write to Elasticsearch. Any request that is not known to be harmless counts as a write.</summary>
-internal sealed class ElasticsearchChanges(ChangeWatch watch) : DelegatingHandler
+internal sealed class ElasticsearchChanges(WriteNotifier watch) : DelegatingHandler
 {
     /// <summary>APIs that make no visible change, although they are not called with GET.</summary>
     private static readonly string[] Harmless =

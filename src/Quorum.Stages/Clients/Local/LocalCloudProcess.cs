@@ -302,7 +302,7 @@ public sealed class LocalCloudProcess(QuorumSettings settings, IClock clock)
     private HttpClient Client()
     {
         var http = new LocalAccessKey(settings.LocalKeyFile).Client();
-        http.Timeout = Wire.Limit(ResponseLimit);
+        http.Timeout = HttpTransport.Limit(ResponseLimit);
         return http;
     }
 }

@@ -39,7 +39,10 @@ internal sealed class PriceList(HttpClient http, string region) : IDisposable
 
         wire ??= new PacedHandler(new(), Service)
         {
-            InnerHandler = new SigningHandler(new UserCredentials(), home, Service) { InnerHandler = Wire.Through(CaBundle.Handler()) },
+            InnerHandler = new SigningHandler(new UserCredentials(), home, Service)
+            {
+                InnerHandler = HttpTransport.Through(CaBundle.Handler()),
+            },
         };
         var endpoint = settings.AwsEndpoint ?? new($"https://api.pricing.{home}.amazonaws.com");
         return new(new HttpClient(wire) { BaseAddress = endpoint }, settings.Region);

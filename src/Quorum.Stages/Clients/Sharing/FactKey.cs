@@ -1,7 +1,7 @@
 namespace Quorum.Clients.Sharing;
 
 /// <summary>The category of a cached value, which determines what invalidates the value.</summary>
-internal enum Topic
+internal enum FactCategory
 {
     /// <summary>The identity behind the run's credentials. Nothing invalidates it.</summary>
     Caller,
@@ -36,11 +36,11 @@ internal enum Topic
 /// <summary>The key of a cached read. Reads with equal keys share one result.</summary>
 /// <param name="Key">Must include everything that the result depends on, and must not include secrets.</param>
 /// <param name="Parameter">An SSM parameter name or path. Writing a matching parameter invalidates the result.</param>
-internal sealed record FactKey(Topic Topic, object Key, string? Parameter = null)
+internal sealed record FactKey(FactCategory Topic, object Key, string? Parameter = null)
 {
     /// <summary>
     /// True if the value stays cached while Quorum waits for something, such as a node's restart. This applies to the nodes' addresses,
     /// which are only used to connect, and to the Pulumi state, which only Pulumi changes.
     /// </summary>
-    public bool OutlastsPolls => Topic is Topic.Route or Topic.Stack;
+    public bool OutlastsPolls => Topic is FactCategory.Route or FactCategory.Stack;
 }

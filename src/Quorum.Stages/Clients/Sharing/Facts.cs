@@ -39,13 +39,14 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
     }
 
     /// <summary>Discards the cached values that may have changed while the run was waiting.</summary>
-    public void DiscardAfterPause() => Discard(question => question is { Topic: not Topic.Caller, OutlastsPolls: false });
+    public void DiscardAfterPause() => Discard(question => question is { Topic: not FactCategory.Caller, OutlastsPolls: false });
 
     /// <summary>Discards the cached values that a change to an AWS resource may have made stale.</summary>
-    public void DiscardAfterWrite() => Discard(question => question is { Topic: not (Topic.Caller or Topic.Stack), Parameter: null });
+    public void DiscardAfterWrite() =>
+        Discard(question => question is { Topic: not (FactCategory.Caller or FactCategory.Stack), Parameter: null });
 
     /// <summary>Discards all cached values that can change. Call this before checking whether a stop or a deletion is safe.</summary>
-    public void Discard() => Discard(question => question.Topic != Topic.Caller);
+    public void Discard() => Discard(question => question.Topic != FactCategory.Caller);
 
     public void Discard(Func<FactKey, bool> isOutdated)
     {
@@ -74,7 +75,7 @@ internal sealed class Facts(Func<DateTimeOffset> now, Func<Exception, bool> isTr
         lock (_known)
         {
             var isKnown = _known.TryGetValue(question, out var known);
-            if (isKnown && (question.Topic == Topic.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
+            if (isKnown && (question.Topic == FactCategory.Stack || now() - known.At < Lifetime)) return (Task<T>)known.Answer;
 
             _known[question] = (own, now());
             return own;

@@ -8,7 +8,7 @@ internal sealed class SharedQueries(Facts facts, bool writes) : DelegatingHandle
     {
         var form = request.Content is FormUrlEncodedContent ? await request.Content.ReadAsStringAsync(cancellationToken) : "";
         if (form.StartsWith("Action=Describe", StringComparison.Ordinal))
-            return await ShareAsync(new(Topic.Resource, (request.RequestUri, form)), request, cancellationToken);
+            return await ShareAsync(new(FactCategory.Resource, (request.RequestUri, form)), request, cancellationToken);
 
         try
         {

@@ -32,27 +32,28 @@ internal sealed class SharedReads(Facts facts) : PipelineHandler
     /// <summary>Returns the key under which the SSM client caches a read of parameters, or null if it must not be cached.</summary>
     public static FactKey? KeyOfParameters(AmazonWebServiceRequest request) => request switch
     {
-        GetParameterRequest get when !IsTheLock(get.Name) => new(Topic.Parameter, Describe(request), get.Name.Split(':')[0]),
-        GetParametersRequest get when !get.Names.Exists(IsTheLock) => new(Topic.Parameter, Describe(request), CommonStart(get.Names)),
-        GetParametersByPathRequest list => new(Topic.Parameter, Describe(request), list.Path),
+        GetParameterRequest get when !IsTheLock(get.Name) => new(FactCategory.Parameter, Describe(request), get.Name.Split(':')[0]),
+        GetParametersRequest get when !get.Names.Exists(IsTheLock) =>
+            new(FactCategory.Parameter, Describe(request), CommonStart(get.Names)),
+        GetParametersByPathRequest list => new(FactCategory.Parameter, Describe(request), list.Path),
         _ => null,
     };
 
     private static FactKey? KeyOf(AmazonWebServiceRequest request) => request switch
     {
-        Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(Topic.Caller, Describe(request)),
+        Amazon.SecurityToken.Model.GetCallerIdentityRequest => new(FactCategory.Caller, Describe(request)),
 
         // The status of an SSM command or session is not cached, because it can change at any time. ECR tokens are not cached, because a
         // caller that requests one needs a new token.
         Amazon.SimpleSystemsManagement.AmazonSimpleSystemsManagementRequest or Amazon.ECR.Model.GetAuthorizationTokenRequest => null,
-        _ => AwsChanges.OnlyReads(request) ? new(Topic.Resource, Describe(request)) : null,
+        _ => AwsChanges.OnlyReads(request) ? new(FactCategory.Resource, Describe(request)) : null,
     };
 
     private void DiscardAfter(AmazonWebServiceRequest request)
     {
         var parameter = (request as PutParameterRequest)?.Name ?? (request as DeleteParameterRequest)?.Name;
         if (parameter is not null && !IsTheLock(parameter))
-            facts.Discard(question => question.Topic == Topic.Conclusion || Covers(question.Parameter, parameter));
+            facts.Discard(question => question.Topic == FactCategory.Conclusion || Covers(question.Parameter, parameter));
         else if (request is not Amazon.SecurityToken.Model.AssumeRoleRequest && AwsChanges.Of(request) != Change.None)
             facts.DiscardAfterWrite();
     }

@@ -7,7 +7,8 @@ using Quorum.Settings;
 namespace Quorum.Cluster.Deployments;
 
 /// <summary>
-/// What is deployed, what Rollback would undo, and what is rejected. <see cref="Replay"/> derives it from the list of deployments. The
+/// What is deployed, what Rollback would undo, and what is rejected.
+/// <see cref="HistoryReplay"/> derives it from the list of deployments. The
 /// stack, the nodes, <c>cluster/</c> and Kibana are tracked separately, because a run may change only some of them.
 /// </summary>
 internal sealed record Deployed

@@ -76,7 +76,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
         if (!entry.IsListed && NeedsANumber(entry, stored.Record.History)) entry = Numbered(entry, stored);
 
         List<HistoryEntry> earlier = [.. stored.Record.History.Entries.Where(each => each.Id != entry.Id)];
-        var deployed = Replay.Of([.. earlier, entry]);
+        var deployed = HistoryReplay.Of([.. earlier, entry]);
         var nodes = (deployed.Tried ?? deployed.Nodes)?.Manifest;
         Entry = entry with { Parts = nodes is null ? deployed.OtherManifests : [.. deployed.OtherManifests, nodes] };
         await WriteAsync(stored, [.. earlier, Entry], LastCommitOf(entry), cancellation);
@@ -130,7 +130,7 @@ internal sealed class DeployedStore(RecordStore records, QuorumSettings settings
     private async Task WriteAsync(StoredRecords stored, List<HistoryEntry> entries, string? commit, CancellationToken cancellation)
     {
         var history = stored.Record.History with { Entries = entries, Damage = null };
-        var next = new DeploymentRecord(Replay.Of(entries), _manifests.Aggregate(history, (all, manifest) => all.With(manifest)));
+        var next = new DeploymentRecord(HistoryReplay.Of(entries), _manifests.Aggregate(history, (all, manifest) => all.With(manifest)));
         if (MeaningOf(next) == MeaningOf(stored.Record) && (commit is null || commit == stored.Commit)) return;
 
         await AwsFailures.Explain("The record of what is deployed could not be written", "ssm:PutParameter", async () =>

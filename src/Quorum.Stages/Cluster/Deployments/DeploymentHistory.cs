@@ -33,7 +33,7 @@ internal sealed record DeploymentHistory
         : this with { Manifests = Manifests.Append(new(manifest.Id, manifest.ToStored())).ToDictionary() };
 
     /// <summary>
-    /// Keeps the last 20 deployments, and any other entry without which <see cref="Replay"/> would have a different result.
+    /// Keeps the last 20 deployments, and any other entry without which <see cref="HistoryReplay"/> would have a different result.
     /// </summary>
     public DeploymentHistory Pruned()
     {
@@ -41,14 +41,14 @@ internal sealed record DeploymentHistory
 
         // The newest entry cannot make an earlier one unnecessary, because its run may still fail or be rolled back.
         var kept = Entries.SkipLast(1).ToList();
-        var result = HistoryStore.TextOf(Replay.Of(kept));
+        var result = HistoryStore.TextOf(HistoryReplay.Of(kept));
         var shown = Deployments.TakeLast(MostEntries).ToList();
         var recent = Entries.SkipWhile(entry => !shown.Contains(entry));
         var rebuiltRollbacks = recent.Where(entry => entry.Rebuilt?.Rejected is not null).TakeLast(1);
         foreach (var entry in kept.Except(shown).Except(rebuiltRollbacks).ToList())
         {
             var without = kept.FindAll(each => !ReferenceEquals(each, entry));
-            if (HistoryStore.TextOf(Replay.Of(without)) == result) kept = without;
+            if (HistoryStore.TextOf(HistoryReplay.Of(without)) == result) kept = without;
         }
 
         kept.Add(newest);

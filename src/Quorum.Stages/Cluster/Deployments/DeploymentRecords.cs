@@ -55,7 +55,7 @@ internal sealed class DeploymentRecords(RecordStore records)
         if (await _history.SalvageAsync(damaged: null, cancellation) is (var copy, { Entries: { } entries } stored))
         {
             var pointer = new HistoryPointer(copy, Chunks: 0, Hash: "", stored.LastNumber());
-            var fields = LegacyRecord.Of(Replay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
+            var fields = LegacyRecord.Of(HistoryReplay.Of(entries)) with { History = pointer, Mirrored = [ShortHash.Of(commit ?? "")] };
             return Combined(fields, stored, commit, DamageOf(RecordName.Deployed, isLost: false));
         }
 
@@ -66,10 +66,10 @@ internal sealed class DeploymentRecords(RecordStore records)
     private static StoredRecords Combined(LegacyRecord fields, StoredHistory stored, string? commit, string? damage)
     {
         var entries = stored.Entries ?? stored.Deployments;
-        if (!fields.Repeats(Replay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
+        if (!fields.Repeats(HistoryReplay.Of(entries))) entries = new HistoryRebuilder(fields, stored).Entries();
 
         var history = new DeploymentHistory { Entries = entries, Manifests = stored.Manifests, Damage = damage };
-        return new(new(Replay.Of(entries), history), fields, commit, stored.Writes);
+        return new(new(HistoryReplay.Of(entries), history), fields, commit, stored.Writes);
     }
 
     /// <summary>

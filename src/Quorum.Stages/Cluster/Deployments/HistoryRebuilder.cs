@@ -9,7 +9,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
     public IReadOnlyList<HistoryEntry> Entries()
     {
         var entries = stored.Entries ?? stored.Deployments;
-        var state = stored.Entries is null ? FromTheFields() : WithWhatStillHolds(FromTheFields(), Replay.Of(entries));
+        var state = stored.Entries is null ? FromTheFields() : WithWhatStillHolds(FromTheFields(), HistoryReplay.Of(entries));
         return [.. entries, new() { Rebuilt = state }];
     }
 
@@ -32,7 +32,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
         if (fields.Nodes?.From == fields.Stack?.From) state = state with { Baseline = state.OtherManifests };
         if (stored.RollbackPoint is not { } point) return state;
 
-        state = Replay.AfterUnlistedRoll(state, point);
+        state = HistoryReplay.AfterUnlistedRoll(state, point);
         var change = WithItsEntry(state.LastChange!, point.Number);
         return state with { LastChange = change, Baseline = fields.Rejected is null ? state.Baseline : change.Baseline };
     }
@@ -62,7 +62,7 @@ internal sealed class HistoryRebuilder(LegacyRecord fields, StoredHistory stored
             State = isUndone ? NodeChangeState.Undone : change.State,
             Attempts = [.. change.Attempts.Select(attempt => attempt with { From = own.From ?? attempt.From })],
             Baseline = good is null ? [] : OtherManifestsOf(good),
-            Later = [.. later.TakeLast(Replay.LaterShown)],
+            Later = [.. later.TakeLast(HistoryReplay.LaterShown)],
         };
     }
 

@@ -18,7 +18,7 @@ internal sealed class PartJournal(DeployedStore store, QuorumSettings settings)
         if (store.StepOf(StepKind.Stack) is not null) return;
 
         var now = await store.ReadRecordAsync(cancellation);
-        var stack = StepTo(now, StepKind.Stack, store.Own(PartContent.OfStack(settings), manifest, now.Deployed.Stack), manifest);
+        var stack = StepTo(now, StepKind.Stack, store.Own(ConfigurationHash.OfStack(settings), manifest, now.Deployed.Stack), manifest);
         List<Difference> ofTheRoll = [.. now.ChangesTo(StepKind.Slots, slots) ?? [], .. now.ChangesTo(StepKind.Nodes, slots) ?? []];
         var pending = ofTheRoll.FindAll(change => change.Item.IsDerived);
         var roll = new DeploymentStep(StepKind.Slots, StepState.Planned) { Changes = stack.IsListed ? pending : null };

@@ -80,7 +80,7 @@ internal sealed class SsmLock(RecordStore records)
             var earlier = await records.FindAsync($"{RecordName.Lock}:{before}", cancellation);
 
             // A missing version may be the winner's. It can be ignored only when a lock of that age would have expired.
-            if (earlier is null && Wire.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw NotVisible(before);
+            if (earlier is null && HttpTransport.Clock.Now - writtenAt <= Policy.Default.Lock.Expiry) throw NotVisible(before);
             if (earlier is null) break;
 
             held = Parse(earlier);

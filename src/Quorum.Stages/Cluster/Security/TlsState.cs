@@ -46,14 +46,14 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
     /// from the CA's creation time.
     /// </summary>
     [JsonInclude]
-    internal Signing? Signed { get; init; }
+    internal SigningDates? Signed { get; init; }
 
     /// <summary>
     /// The dates of the old node certificates while a CA rotation installs new ones. Nodes that have not restarted yet still use the old
     /// certificates, so Quorum must know when those expire.
     /// </summary>
     [JsonInclude]
-    internal Signing? FormerSigned { get; init; }
+    internal SigningDates? FormerSigned { get; init; }
 
     /// <summary>
     /// Identifies the last renewal of certificates that were about to expire. The value is a label in every task definition, so changing it
@@ -70,7 +70,7 @@ public sealed record TlsState(int Trust, int Certificates, RotationStep? Step = 
 
     /// <summary>The validity period of the <see cref="Https"/> certificate, for IAM roles that cannot read the certificate.</summary>
     [JsonInclude]
-    internal CertificateLife? HttpsLife { get; init; }
+    internal CertificateValidity? HttpsLife { get; init; }
 
     /// <summary>
     /// A value in each task definition that changes whenever a trusted CA is added or removed. The change makes the next roll restart the

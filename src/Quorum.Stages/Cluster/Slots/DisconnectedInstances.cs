@@ -49,7 +49,7 @@ internal sealed class DisconnectedInstances(StageContext context)
     /// Returns a wrapper that terminates an instance, and also deregisters it from ECS if its agent was disconnected. Otherwise ECS would
     /// not release the instance's task immediately.
     /// </summary>
-    public IInstancePort After(IInstancePort port) => new Deregistering(this, port);
+    public IInstancePort After(IInstancePort port) => new DeregisteringPort(this, port);
 
     private async Task<List<ContainerInstance>> FindAsync(CancellationToken cancellation)
     {
@@ -79,7 +79,7 @@ internal sealed class DisconnectedInstances(StageContext context)
             cancellation);
     }
 
-    private sealed class Deregistering(DisconnectedInstances disconnected, IInstancePort port) : IInstancePort
+    private sealed class DeregisteringPort(DisconnectedInstances disconnected, IInstancePort port) : IInstancePort
     {
         public ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => port.ReadAsync(goal, cancellation);
 

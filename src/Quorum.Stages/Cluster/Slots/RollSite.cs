@@ -244,7 +244,7 @@ internal sealed class RollSite(
 
     private async ValueTask<(string Scheme, bool ByName)> WayAsync(CancellationToken cancellation)
     {
-        var question = new FactKey(Topic.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
+        var question = new FactKey(FactCategory.Route, (this, "tls"), infra.ParameterPath + RecordName.TlsState);
         var hasTls = await aws.Facts.ReadAsync(question, () => Store.ReadTlsAsync(cancellation), cancellation) is not null;
         return (hasTls ? "https" : "http", settings.Access == "ssm" || (hasTls && settings.Cloud == CloudKind.Aws));
     }
@@ -296,7 +296,7 @@ internal sealed class RollSite(
     /// <summary>Slot → private address of its running instance.</summary>
     private async Task<Dictionary<string, string>> AddressesAsync(CancellationToken cancellation)
     {
-        var question = new FactKey(Topic.Route, (this, "addresses"));
+        var question = new FactKey(FactCategory.Route, (this, "addresses"));
         var found = await aws.Facts.ReadAsync(question, () => Instances.AddressesAsync(cancellation), cancellation);
 
         // A missing instance may come at any moment.

@@ -57,7 +57,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
     /// Wraps the EC2 adapter so that a terminated Spot instance is replaced by an On-Demand instance. The wrapper switches the Auto Scaling
     /// group to On-Demand just before it terminates the instance.
     /// </summary>
-    public IInstancePort Before(IInstancePort port) => new Switching(this, port);
+    public IInstancePort Before(IInstancePort port) => new OnDemandSwitchPort(this, port);
 
     private async Task SwitchAsync(SlotGroup group, CancellationToken cancellation)
     {
@@ -65,7 +65,7 @@ internal sealed class SpotSlots(AwsClients aws, Goal present)
         await new SlotGroups(http).SwitchToOnDemandAsync(group, cancellation);
     }
 
-    private sealed class Switching(SpotSlots spot, IInstancePort port) : IInstancePort
+    private sealed class OnDemandSwitchPort(SpotSlots spot, IInstancePort port) : IInstancePort
     {
         public ValueTask<InstanceSnapshot> ReadAsync(Goal goal, CancellationToken cancellation) => port.ReadAsync(goal, cancellation);
 

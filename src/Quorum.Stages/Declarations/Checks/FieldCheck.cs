@@ -10,7 +10,8 @@ namespace Quorum.Declarations.Checks;
 internal sealed partial class FieldCheck(SourceFile file, Version version)
 {
     /// <param name="fields">The allowed fields, separated by spaces. For example, <c>phases{}</c> is an object, <c>roles[]</c> is a list,
-    /// and <c>max_age:time</c> has the <see cref="Shape"/> named time. Append <c>!</c> if the field is required, and then <c>@9</c> if it
+    /// and <c>max_age:time</c> has the <see cref="FieldType"/> named time.
+    /// Append <c>!</c> if the field is required, and then <c>@9</c> if it
     /// needs Elasticsearch 9 or later.</param>
     /// <returns>True if the object is valid.</returns>
     public bool Check(JsonNode? node, string what, string fields)
@@ -68,12 +69,12 @@ internal sealed partial class FieldCheck(SourceFile file, Version version)
         let major = form.Groups["major"]
         select new Field(
             form.Groups["name"].Value,
-            Shape.Named(form.Groups["shape"].Value),
+            FieldType.Named(form.Groups["shape"].Value),
             form.Groups["required"].Success,
             major.Success ? int.Parse(major.Value, CultureInfo.InvariantCulture) : 0);
 
     [GeneratedRegex(@"(?<name>\w+)(:(?<shape>\w+)|(?<shape>\{\}|\[\]))?(?<required>!)?(@(?<major>[0-9]+))?")]
     private static partial Regex FieldForm();
 
-    private sealed record Field(string Name, Shape Shape, bool IsRequired, int FirstMajor);
+    private sealed record Field(string Name, FieldType Shape, bool IsRequired, int FirstMajor);
 }

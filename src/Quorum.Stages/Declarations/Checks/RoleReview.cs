@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Checks a role as Elasticsearch does. <see cref="Objections"/> checks the names of its privileges.</summary>
+/// <summary>Checks a role as Elasticsearch does. <see cref="DefinitionValidator"/> checks the names of its privileges.</summary>
 internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
 {
     public const string Fields = "cluster:texts indices[] applications[] run_as:texts global{} metadata{} "
@@ -67,7 +67,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         foreach (var name in names.Where(map.ContainsKey))
         {
             var value = map[name];
-            if (value is not null && !Shape.IsText(value)) continue;
+            if (value is not null && !FieldType.IsText(value)) continue;
 
             var list = new JsonArray();
             map[name] = list;
@@ -86,7 +86,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
         }
 
         if (entry["field_security"] is { } limits) fields.Check(limits, "field_security", "grant:texts! except:texts");
-        if (entry["query"] is { } query and not JsonObject && !Shape.IsText(query))
+        if (entry["query"] is { } query and not JsonObject && !FieldType.IsText(query))
             file.Refuse(query, "query is not an object", "write { … }");
         if (JsonTree.Texts(entry["clusters"]).Contains(""))
             file.Refuse(entry["clusters"], "a cluster's name is empty", "delete it");
@@ -121,7 +121,7 @@ internal sealed partial class RoleReview(SourceFile file, FieldCheck fields)
     private bool HasTexts(JsonNode entry, string name)
     {
         var value = entry[name];
-        if (Shape.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(Shape.IsText))) return true;
+        if (FieldType.IsText(value) || (value is JsonArray { Count: > 0 } list && list.All(FieldType.IsText))) return true;
 
         file.Refuse(
             value, $"the field \"{name}\" is empty, or contains a value that is not a string", "write at least one name, in quotes");

@@ -6,7 +6,7 @@ using Quorum.Foundation;
 
 namespace Quorum.Declarations.Checks;
 
-/// <summary>Checks a snapshot policy as Elasticsearch does. <see cref="Objections"/> checks its schedule.</summary>
+/// <summary>Checks a snapshot policy as Elasticsearch does. <see cref="DefinitionValidator"/> checks its schedule.</summary>
 internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck fields, Version version)
 {
     public const string Fields = "name:text! schedule:text! repository:text! config{} retention{} " + UnhealthyAfter;
@@ -85,7 +85,7 @@ internal sealed partial class SnapshotPolicyReview(SourceFile file, FieldCheck f
 
     private void CheckUnhealthyAfter(JsonNode unhealthyAfter, string schedule)
     {
-        var problem = Shape.Named("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
+        var problem = FieldType.Named("time").ProblemWith(UnhealthyAfter, unhealthyAfter);
         var gap = new Cron(schedule).Gap;
         if (problem is null && EsValue.Milliseconds($"{unhealthyAfter}") < gap?.TotalMilliseconds)
             problem = new($"{UnhealthyAfter} is shorter than the time between two snapshots", $"increase {UnhealthyAfter}");

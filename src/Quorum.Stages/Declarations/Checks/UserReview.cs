@@ -57,7 +57,7 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         // Refuse a field without a value. If an empty api_key counted as omitted, Deploy would invalidate a key that is in use.
         foreach (var (field, _) in body.AsObject().Where(entry => entry.Value is null))
         {
-            var values = field == DeclaredUsers.KeyField ? KeyChoice.Choices : "a value, or delete the line";
+            var values = field == DeclaredUsers.KeyField ? ApiKeySetting.Choices : "a value, or delete the line";
             file.Refuse(body, $"{field} of the user {name} has no value", $"write {values}");
         }
 
@@ -126,17 +126,19 @@ internal sealed partial class UserReview(SourceFile file, FieldCheck fields)
         return account with { OwnsPassword = true };
     }
 
-    private KeyChoice KeyChoiceOf(JsonNode? word)
+    private ApiKeySetting KeyChoiceOf(JsonNode? word)
     {
-        if (word is null) return KeyChoice.None;
+        if (word is null) return ApiKeySetting.None;
 
         // The message does not repeat the value, because somebody may have pasted a key.
-        var choice = KeyChoice.Parse($"{word}");
+        var choice = ApiKeySetting.Parse($"{word}");
         if (choice is null)
             file.Refuse(
-                word, "api_key has an invalid value (Quorum generates the key, so you cannot supply one)", $"write {KeyChoice.Choices}");
+                word,
+                "api_key has an invalid value (Quorum generates the key, so you cannot supply one)",
+                $"write {ApiKeySetting.Choices}");
 
-        return choice ?? KeyChoice.None;
+        return choice ?? ApiKeySetting.None;
     }
 
     private Account WithPermissions(Account account, JsonNode word)

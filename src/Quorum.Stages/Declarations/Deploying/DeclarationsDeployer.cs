@@ -218,9 +218,9 @@ internal sealed class DeclarationsDeployer(StageContext context, IReadOnlyList<D
     private static async Task NoteMissingFilesAsync(ProvisionedCluster cluster, ChangeSet set, CancellationToken cancellation)
     {
         var marked = set.Changes
-            .Where(change => change is { Verb: Verb.Keep, Receipt.Declared: not Receipt.NoFile })
-            .Select(change => change.Receipt! with { Declared = Receipt.NoFile })
-            .ToDictionary(receipt => Receipt.SettingOf(receipt.Id), string? (receipt) => receipt.Text);
+            .Where(change => change is { Verb: Verb.Keep, Receipt.Declared: not AppliedRecord.NoFile })
+            .Select(change => change.Receipt! with { Declared = AppliedRecord.NoFile })
+            .ToDictionary(receipt => AppliedRecord.SettingOf(receipt.Id), string? (receipt) => receipt.Text);
         if (marked.Count == 0) return;
 
         var deploy = await cluster.ClientAsync(ClusterUse.Deploy, cancellation);

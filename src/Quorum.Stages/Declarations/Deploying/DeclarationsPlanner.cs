@@ -105,7 +105,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
 
     private IEnumerable<Problem> Warnings(ClusterContent content)
     {
-        var objections = new Objections(content, declared);
+        var objections = new DefinitionValidator(content, declared);
         var misfits = Misfits(content);
 
         List<string> refusals = [.. objections.Refusals, .. misfits[true]];
@@ -121,7 +121,7 @@ internal sealed class DeclarationsPlanner(QuorumSettings settings, IReadOnlyList
         var version = ElasticsearchVersion.Parse(settings.ElasticsearchVersion);
         var image = new Lazy<NodeImage>(() => PlannedImage.ReadSource(settings).Node);
         var planned = new PlannedCluster(settings.Infra.Slots, version, image);
-        return new FitCheck(planned, content, declared).Misfits()
+        return new CompatibilityCheck(planned, content, declared).Misfits()
             .ToLookup(misfit => misfit.IsRefused, misfit => $"{misfit}");
     }
 

@@ -8,7 +8,7 @@ internal static class AnalysisFiles
 {
     private const string Config = "config/", Home = "/usr/share/elasticsearch/";
 
-    public static IEnumerable<Misfit> Missing(Definition template, PlannedCluster cluster)
+    public static IEnumerable<Incompatibility> Missing(Definition template, PlannedCluster cluster)
     {
         var settings = NewIndex.SettingsOf(template)
             .Where(setting => setting.Name.StartsWith("index.analysis.", StringComparison.Ordinal))
@@ -51,7 +51,7 @@ internal static class AnalysisFiles
         ? image.Files.Any(file => file.StartsWith(path, StringComparison.Ordinal))
         : image.Files.Contains(path);
 
-    private static Misfit Lacks(GivenSetting setting, string path, NodeImage image)
+    private static Incompatibility Lacks(GivenSetting setting, string path, NodeImage image)
     {
         Remedy remedy = path.StartsWith(Config, StringComparison.Ordinal)
             ? $"correct the name, or add images/elasticsearch/{path}"

@@ -24,7 +24,7 @@ internal sealed class Lifecycle(Definition policy)
     private bool Deletes => Actions("delete")?["delete"] is not null;
 
     /// <summary>Returns the problem of the earliest phase that has one, because an index never gets past that phase.</summary>
-    public Misfit? InPhases(NewIndex index, Placement placement)
+    public Incompatibility? InPhases(NewIndex index, Placement placement)
     {
         foreach (var (phase, tiers) in Phases)
         {
@@ -49,7 +49,7 @@ internal sealed class Lifecycle(Definition policy)
     /// Warns if a lifecycle phase sets the replicas to 0. Phases in which the index is a searchable snapshot are exempt, because the
     /// snapshot repository then has a copy of the data.
     /// </summary>
-    public Misfit? WithoutReplicas()
+    public Incompatibility? WithoutReplicas()
     {
         var unmounted = Phases.Select(phase => phase.Name)
             .TakeWhile(phase => Actions(phase)?["searchable_snapshot"] is null);
@@ -62,7 +62,7 @@ internal sealed class Lifecycle(Definition policy)
     }
 
     /// <summary>Checks that the policy's rollover is compatible with an index template that uses the policy.</summary>
-    public Misfit? AgainstRollover(NewIndex index)
+    public Incompatibility? AgainstRollover(NewIndex index)
     {
         if (index.IsOfADataStream) return Deletes && !RollsOver ? NeverRolled(index) : null;
         if (!RollsOver) return null;
@@ -90,12 +90,12 @@ internal sealed class Lifecycle(Definition policy)
     private static bool GivesAlias(Definition template, string alias) =>
         template.Body["template"]?["aliases"] is JsonObject aliases && aliases.ContainsKey(alias);
 
-    private Misfit NeverRolled(NewIndex index) => new(
+    private Incompatibility NeverRolled(NewIndex index) => new(
         index.Template,
         $"{policy.Id} has no rollover, so a data stream from this template keeps a single index, which can never be deleted",
         "add a rollover to the policy's hot phase");
 
-    private Misfit? Unshrinkable(NewIndex index, JsonObject? shrink, string phase)
+    private Incompatibility? Unshrinkable(NewIndex index, JsonObject? shrink, string phase)
     {
         var shards = NewIndex.ToNumber($"{shrink?["number_of_shards"]}");
         var isTemplates = index.Template.Id.Kind == Kind.Template;

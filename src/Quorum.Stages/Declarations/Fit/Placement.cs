@@ -21,7 +21,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
     /// if only a replica would.
     /// </summary>
     /// <returns>Null when the index can be green.</returns>
-    public Misfit? Against(NewIndex index)
+    public Incompatibility? Against(NewIndex index)
     {
         var inTier = SlotsOfTier(index);
         if (inTier.Count == 0) return NoTier(index);
@@ -68,13 +68,13 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
         return [index.IsOfADataStream ? NodeRole.Hot : NodeRole.Content];
     }
 
-    private static Misfit NoTier(NewIndex index) => new(
+    private static Incompatibility NoTier(NewIndex index) => new(
         index[TierPreference]?.From ?? index.Template,
         $"no node of this profile is in the tier {string.Join(" or ", TiersOf(index))}",
         $"choose a tier that a node group has, or add such a group: {Advice.Docs("node-groups")}",
         IsRefused: true);
 
-    private Misfit? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
+    private Incompatibility? TooFewNodes(NewIndex index, List<SlotSpec> slots, GivenSetting? filter)
     {
         // With zone awareness, a zone holds at most (copies / zones) copies of a shard, rounded up. Elasticsearch counts every zone that
         // has data nodes, even if the index's allocation filter excludes that zone.
@@ -91,7 +91,7 @@ internal sealed class Placement(PlannedCluster cluster, GivenSetting? clusterLim
             "lower the number of replicas, or let more nodes hold them");
     }
 
-    private Misfit? OverLimit(NewIndex index, int nodes, bool primariesOnly)
+    private Incompatibility? OverLimit(NewIndex index, int nodes, bool primariesOnly)
     {
         var needed = (long)index.Shards * (primariesOnly ? 1 : index.Copies);
         foreach (var limit in new[] { index[ShardsPerNode], clusterLimit }.OfType<GivenSetting>())

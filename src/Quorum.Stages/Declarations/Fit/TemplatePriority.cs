@@ -7,7 +7,7 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
 {
     private bool IsClusterRead => content.Stored.Count > 0;
 
-    public Misfit? Against(Definition template) => BuiltInTemplates()
+    public Incompatibility? Against(Definition template) => BuiltInTemplates()
         .Where(builtIn => builtIn.Id != template.Id)
         .Select(builtIn => Against(template, builtIn))
         .FirstOrDefault(misfit => misfit is not null);
@@ -21,7 +21,7 @@ internal sealed class TemplatePriority(ClusterContent content, Version version)
         return content.NodeSettings.GetValueOrDefault("stack.templates.enabled", "true") == "true" ? shipped : [];
     }
 
-    private Misfit? Against(Definition template, Definition builtIn)
+    private Incompatibility? Against(Definition template, Definition builtIn)
     {
         var theirs = JsonTree.Texts(builtIn.Body["index_patterns"]).First();
         var overlapping = JsonTree.Texts(template.Body["index_patterns"]).Where(pattern => Vocabulary.Overlap(pattern, theirs)).ToList();

@@ -9,12 +9,12 @@ internal sealed class ChangeableSettings
     private static readonly ChangeableSettings[] Lists =
         [.. NameList.All("changeable").Select(list => new ChangeableSettings(list))];
 
-    private readonly SettingForm[] _forms;
+    private readonly SettingFormat[] _forms;
 
     private ChangeableSettings(NameList list)
     {
         List = list;
-        _forms = [.. list.Lines.Select(line => new SettingForm(line.Split(' ')))];
+        _forms = [.. list.Lines.Select(line => new SettingFormat(line.Split(' ')))];
     }
 
     public NameList List { get; }
@@ -32,7 +32,7 @@ internal sealed class ChangeableSettings
     public static bool IsOfSecurity(string name) => name.StartsWith("xpack.security.", StringComparison.Ordinal);
 
     /// <returns>The values that the setting accepts, or null if it is not a known dynamic setting.</returns>
-    public SettingForm? Find(string name)
+    public SettingFormat? Find(string name)
     {
         // logger.level matches logger.*, but it is the node's default log level, which is not dynamic.
         if (name == "logger.level") return null;

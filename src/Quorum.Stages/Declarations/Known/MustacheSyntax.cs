@@ -9,10 +9,10 @@ internal static class MustacheSyntax
 
     /// <param name="Tag">The text of the tag, or its beginning.</param>
     /// <param name="At">Where the tag begins in the template.</param>
-    internal sealed record Fault(string Tag, int At, string Problem, string Remedy);
+    internal sealed record SyntaxError(string Tag, int At, string Problem, string Remedy);
 
     /// <returns>The first error, or null. Text after a tag that changes the delimiters is not checked.</returns>
-    public static Fault? Check(string template)
+    public static SyntaxError? Check(string template)
     {
         var sections = new Stack<(string Name, string Tag, int At)>();
         var end = 0;

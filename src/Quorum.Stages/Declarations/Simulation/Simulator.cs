@@ -29,7 +29,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         {
             // Report a mistake in a component once, not again for each template that uses the component.
             var isTemplate = definition.Id.Kind == Kind.Template;
-            if (isTemplate && Composition.ComponentsOf(definition).Any(refused.Contains)) continue;
+            if (isTemplate && TemplateComposition.ComponentsOf(definition).Any(refused.Contains)) continue;
 
             var reason = await JudgeAsync(definition, changed.Keys, after, cancellation);
             if (reason is null) continue;
@@ -48,7 +48,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
     {
         var affected = all
             .Where(each => each.Id.Kind == Kind.Template && !changed.ContainsKey(each.Id))
-            .Where(template => Composition.ComponentsOf(template).Any(changed.ContainsKey))
+            .Where(template => TemplateComposition.ComponentsOf(template).Any(changed.ContainsKey))
             .ToLookup(template => template.Place.Length > 0);
         return affected[true].Concat(affected[false].OrderBy(each => each.IsBuiltIn).Take(MaxUndeclaredTemplates));
     }
@@ -58,7 +58,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         if (changed.ContainsKey(definition.Id))
             return new(definition.Id, reason, $"{definition.Place}: Elasticsearch refuses {definition.Id}: {reason}");
 
-        var component = changed[Composition.ComponentsOf(definition).First(changed.ContainsKey)];
+        var component = changed[TemplateComposition.ComponentsOf(definition).First(changed.ContainsKey)];
         var message = $"{component.Place}: Elasticsearch refuses {component.Id}, because it breaks {definition.Id}: {reason} "
             + $"→ change {definition.Id} in cluster/ too; if you are removing {definition.Id}, do that first, in a separate deployment";
         return new(component.Id, reason, message);
@@ -77,7 +77,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         if (kind == Kind.Component) return await SendSimulationAsync(Kind.Template, ForComponent(definition), cancellation);
         if (kind != Kind.Template) return null;
 
-        return await SendSimulationAsync(kind, ForTemplate(Composition.Inline(definition, changed, after)), cancellation);
+        return await SendSimulationAsync(kind, ForTemplate(TemplateComposition.Inline(definition, changed, after)), cancellation);
     }
 
     private async Task<string?> SendSimulationAsync(Kind kind, JsonObject request, CancellationToken cancellation)
@@ -122,7 +122,7 @@ internal sealed class Simulator(Func<Task<ElasticsearchClient>> superuser, Clust
         if (body["template"]?["settings"] is not JsonObject settings) return body;
 
         // Remove routing_partition_size. It must be lower than the number of shards, and the simulate API always uses one shard.
-        var flat = Composition.Flat(settings);
+        var flat = TemplateComposition.Flat(settings);
         if (flat.Remove("index.routing_partition_size")) body["template"]!["settings"] = flat;
         return body;
     }

@@ -2,7 +2,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Rollout;
 
-using static Quorum.Deploy.Guards.Before;
+using static Quorum.Deploy.Guards.GuardPoint;
 
 namespace Quorum.Deploy.Guards;
 
@@ -34,7 +34,7 @@ internal static class AllGuards
         Guard.Of("release", AnyChange | Push, HistoryGuards.ReadReleaseAsync, HistoryGuards.Judge),
         Guard.Of("other-work", Push, HistoryGuards.ReadOtherWorkAsync, HistoryGuards.Judge) with
         {
-            OnlyPredicts = "the runner's lock, and WorkKeeper",
+            OnlyPredicts = "the runner's lock, and WorkRecorder",
             MayStayUnchecked = true,
         },
         Guard.Of("own-stack", Push, AccountGuards.RequireOwnStackAsync) with { Since = earlier => earlier.OtherStack() },
@@ -84,7 +84,7 @@ internal static class AllGuards
     ];
 
     /// <summary>Runs the guards of a stage or of its dry run, and stops at the first refusal.</summary>
-    public static async Task RequireAsync(GuardedRun run, Before stage)
+    public static async Task RequireAsync(GuardedRun run, GuardPoint stage)
     {
         // Skip the safety checks if the embedded AWS is not running, because a dry run does not start it. Each stage already tells the user
         // that the embedded AWS is down.

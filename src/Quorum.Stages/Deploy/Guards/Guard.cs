@@ -5,7 +5,7 @@ namespace Quorum.Deploy.Guards;
 
 /// <summary>The points in a deployment at which safety checks (guards) run.</summary>
 [Flags]
-internal enum Before
+internal enum GuardPoint
 {
     Build = 1,
     Push = 2,
@@ -27,7 +27,7 @@ internal enum Before
 
 /// <summary>A safety check that can refuse a deployment. <see cref="AllGuards"/> lists all guards.</summary>
 /// <param name="Evaluate">Reads the required data and evaluates it. Throws if the data cannot be read.</param>
-internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<Problem?>> Evaluate)
+internal sealed record Guard(string Name, GuardPoint Stages, Func<GuardedRun, Task<Problem?>> Evaluate)
 {
     /// <summary>
     /// The offline version of this safety check, for <c>Plan --since</c>. It compares the checkout with a saved plan instead of the live
@@ -57,7 +57,7 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     /// <param name="judge">A pure function that evaluates the data that was read.</param>
     /// <param name="passed">Adds the findings to the run's output if the guard does not refuse.</param>
     public static Guard Of<TFacts>(
-        string name, Before stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> judge,
+        string name, GuardPoint stages, Func<GuardedRun, Task<TFacts?>> read, Func<TFacts, Problem?> judge,
         Action<GuardedRun, TFacts>? passed = null) where TFacts : class => new(name, stages, async run =>
     {
         if (await read(run) is not { } facts) return null;
@@ -68,7 +68,7 @@ internal sealed record Guard(string Name, Before Stages, Func<GuardedRun, Task<P
     });
 
     /// <summary>Wraps a function that throws when a deployment is unsafe. The resulting guard returns that error as a problem.</summary>
-    public static Guard Of(string name, Before stages, Func<GuardedRun, Task> require) => new(name, stages, async run =>
+    public static Guard Of(string name, GuardPoint stages, Func<GuardedRun, Task> require) => new(name, stages, async run =>
     {
         try
         {

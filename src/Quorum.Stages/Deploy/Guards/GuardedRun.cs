@@ -25,7 +25,7 @@ internal sealed record GuardedRun(
     public bool IsPreview { get; init; }
 
     /// <summary>The stage that is being checked, or null in a plan, which covers all stages.</summary>
-    public Before? Stage { get; init; }
+    public GuardPoint? Stage { get; init; }
 
     /// <summary>
     /// The safety check that keeps an outdated checkout from removing changes that others have deployed. Null if the run does not change

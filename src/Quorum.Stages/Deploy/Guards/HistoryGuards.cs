@@ -11,13 +11,13 @@ namespace Quorum.Deploy.Guards;
 /// <summary>Keeps a deployment from undoing the work of other runs.</summary>
 internal static class HistoryGuards
 {
-    public static async Task<Foreign?> ReadChangesAsync(GuardedRun run) => run.Removals is { } removals
-        ? new(removals.Judge, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == Before.Provision))
+    public static async Task<ForeignChangeFacts?> ReadChangesAsync(GuardedRun run) => run.Removals is { } removals
+        ? new(removals.Judge, await removals.ReadChangesAsync(run.Cancellation, onlyTheStack: run.Stage == GuardPoint.Provision))
         : null;
 
-    public static Problem? Judge(Foreign foreign) => Problem.Of(foreign.Judge.Refusal(foreign.Changes));
+    public static Problem? Judge(ForeignChangeFacts foreign) => Problem.Of(foreign.Judge.Refusal(foreign.Changes));
 
-    public static void List(GuardedRun run, Foreign foreign) => run.Removals!.List(foreign.Changes);
+    public static void List(GuardedRun run, ForeignChangeFacts foreign) => run.Removals!.List(foreign.Changes);
 
     public static async Task<NextDeployment?> ReadNextAsync(GuardedRun run)
     {
@@ -29,7 +29,7 @@ internal static class HistoryGuards
 
     public static Problem? Judge(NextDeployment next) => Problem.Of(next.Refusal);
 
-    public static async Task<Releases?> ReadReleaseAsync(GuardedRun run)
+    public static async Task<ReleaseFacts?> ReadReleaseAsync(GuardedRun run)
     {
         var deployed = run.IsPreview
             ? await run.Context.ReadDeployedOrEmptyAsync(run.Cancellation)
@@ -37,7 +37,7 @@ internal static class HistoryGuards
         return new(deployed, run.Settings);
     }
 
-    public static Problem? Judge(Releases releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
+    public static Problem? Judge(ReleaseFacts releases) => Problem.Of(() => releases.Deployed.RequireNoNewerRelease(releases.Settings));
 
     /// <summary>
     /// Reads who holds the cluster's lock. For the Plan command, it also lists the commands that were left unfinished. <c>Deploy
@@ -61,9 +61,9 @@ internal static class HistoryGuards
         new[] { Advice.ProvisionInfra, Advice.RollService }.Any(
             stage => UnfinishedWorkRules.HandlingOf(stage, earlier) == WorkHandling.Waits);
 
-    internal sealed record Foreign(RemovalJudge Judge, List<ForeignChanges> Changes);
+    internal sealed record ForeignChangeFacts(RemovalPolicy Judge, List<ForeignChanges> Changes);
 
-    internal sealed record Releases(Deployed Deployed, QuorumSettings Settings);
+    internal sealed record ReleaseFacts(Deployed Deployed, QuorumSettings Settings);
 
     internal sealed record OtherWork(string? Holder, IReadOnlyList<WorkRecord> Unfinished);
 }

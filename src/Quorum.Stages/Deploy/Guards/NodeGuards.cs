@@ -32,7 +32,7 @@ internal static class NodeGuards
             await cluster.Connections.Bastion.AwaitAsync(isNew, run.Progress, run.Cancellation);
         }
 
-        using var downloads = new HttpClient(Wire.Through(CaBundle.Handler()));
+        using var downloads = new HttpClient(HttpTransport.Through(CaBundle.Handler()));
         var reader = new VerifyReader(run.Context.Aws, run.Settings, cluster.Infra, downloads, run.Context.Clock);
         var image = run.Results.Pushed?.ByDigest ?? await ImageInTheRegistryAsync(run);
         var facts = await reader.ReadForARollAsync(image, run.Cancellation, write: !run.IsPreview);

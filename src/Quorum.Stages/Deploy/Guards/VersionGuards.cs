@@ -12,7 +12,7 @@ internal static class VersionGuards
 
     public static void Note(GuardedRun run, VersionStep step)
     {
-        if (run.Stage != Before.Rolling) run.Notes.Add(step.Require());
+        if (run.Stage != GuardPoint.Rolling) run.Notes.Add(step.Require());
     }
 
     public static async Task<UpgradeData?> ReadDataAsync(GuardedRun run) =>

@@ -15,7 +15,7 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
 
     public ResourceGraph Graph { get; } = ResourceGraph.Parse(earlier.Graph.GetRawText());
 
-    public StackPlace Place { get; } = new(settings);
+    public StackIdentity Place { get; } = new(settings);
 
     /// <summary>Whether the checkout and the earlier plan describe two separate clusters, each with its own Pulumi stack.</summary>
     public bool IsOfAnotherCluster => !Place.IsOf(Owner) && !Home.MayBe(Place.Home);
@@ -30,7 +30,7 @@ internal sealed class EarlierCluster(QuorumSettings settings, KeptPlan earlier)
 
     public StackOwner Owner => new(Setting("clusterName"), Setting("accountId"), Setting("region"), HasEcsCluster: true);
 
-    public StackHome Home => StackHome.Of(Graph.Stack, Setting("stateBackend"));
+    public StateLocation Home => StateLocation.Of(Graph.Stack, Setting("stateBackend"));
 
     /// <summary>
     /// The running Elasticsearch version, according to the saved plan that was passed to <c>--since</c>. Empty if that plan cannot have

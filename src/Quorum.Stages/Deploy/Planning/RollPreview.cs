@@ -268,7 +268,7 @@ internal sealed record RollPreview(string Text, bool Rolls, ProvisionedCluster? 
 
         // A roll halts if it finds unexpected allocation or voting exclusions. Deploy ignores the exclusions that Quorum itself has set,
         // for example to drain a node, so the preview must ignore them too.
-        var unmarked = seen with { Cluster = new Marks(seen.Cluster, completeGoal).Hidden(running) };
+        var unmarked = seen with { Cluster = new RemovalMarks(seen.Cluster, completeGoal).Hidden(running) };
         return Planner.PlanRoll(unmarked, completeGoal, RollPolicies.For(context.Settings));
     }
 

@@ -20,7 +20,7 @@ internal static class LoginSettings
         new("native", "Quorum's users and every login that Quorum has created", Order: -1),
     ];
 
-    public static void Check(IReadOnlyList<SettingInForce> settings, int major, Findings findings)
+    public static void Check(IReadOnlyList<EffectiveSetting> settings, int major, Findings findings)
     {
         foreach (var setting in settings)
         {
@@ -36,7 +36,7 @@ internal static class LoginSettings
         if (major < KeepsOwnRealmsFrom) CheckUnnamedRealms(settings, major, findings);
     }
 
-    private static Problem? Refusal(SettingInForce setting)
+    private static Problem? Refusal(EffectiveSetting setting)
     {
         var parts = setting.PartsBelow(Realms);
         if (parts is [_, "type" or "enabled" or "order"])
@@ -58,7 +58,7 @@ internal static class LoginSettings
         };
     }
 
-    private static Problem? WarningFor(SettingInForce setting) => setting.PartsBelow(Security) switch
+    private static Problem? WarningFor(EffectiveSetting setting) => setting.PartsBelow(Security) switch
     {
         ["authc", "api_key", "enabled"] when setting.IsOff =>
             new("is false, which locks out every client that uses an API key, including Kibana's rules",
@@ -69,7 +69,7 @@ internal static class LoginSettings
         _ => null,
     };
 
-    private static void CheckUnnamedRealms(IReadOnlyList<SettingInForce> settings, int major, Findings findings)
+    private static void CheckUnnamedRealms(IReadOnlyList<EffectiveSetting> settings, int major, Findings findings)
     {
         var realms = settings
             .Where(setting => setting.PartsBelow(Realms).Length > 2)
@@ -89,7 +89,7 @@ internal static class LoginSettings
                 $"add {Realms}.{lost.Type}.default_{lost.Type}.order: {lost.Order}");
         }
 
-        static bool IsSwitchedOff(SettingInForce setting) =>
+        static bool IsSwitchedOff(EffectiveSetting setting) =>
             setting.IsOff && setting.PartsBelow(Realms) is [_, _, "enabled"];
     }
 

@@ -4,11 +4,11 @@ using Quorum.Infra.Config;
 
 namespace Quorum.Images.Config;
 
-internal enum Treatment { Refused, Ignored, Kept }
+internal enum SettingHandling { Refused, Ignored, Kept }
 
 /// <summary>A problem with a setting in <c>elasticsearch.yml</c>, and whether Quorum refuses, ignores or keeps the setting.</summary>
 /// <param name="What">The problem, as the rest of a sentence that begins with the setting's name.</param>
-internal sealed record Objection(Treatment Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
+internal sealed record SettingProblem(SettingHandling Treatment, string What, Remedy Remedy) : Problem(What, Remedy);
 
 /// <summary>
 /// Lists the settings that Quorum sets in the task definition and the entry point, and decides what happens when <c>elasticsearch.yml</c>
@@ -30,7 +30,7 @@ internal static partial class PipelineSettings
         $"Quorum issues the certificates; to use your own certificate, see {Advice.Docs("https-certificate")}";
 
     /// <returns>Null if the team may choose the setting, or if its value matches the value that Quorum sets.</returns>
-    public static Objection? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
+    public static SettingProblem? Against(Setting setting, PlannedNodes nodes) => (setting.Name, setting.Items) switch
     {
         ("node.roles", _) when nodes.AllHaveRoles => Ignored(Roles),
         ("node.roles", var roles) => AgainstRoles(roles),
@@ -72,12 +72,12 @@ internal static partial class PipelineSettings
         var (name, _) => AgainstTls(name),
     };
 
-    private static Objection AgainstHosts(IReadOnlyList<string> hosts) =>
+    private static SettingProblem AgainstHosts(IReadOnlyList<string> hosts) =>
         hosts.Any(OwnAddress().IsMatch) ? Ignored(Address) : Refused("would make nodes unreachable", Address);
 
     /// <summary>Decides whether to refuse, ignore or only warn about a team's TLS setting, because Quorum configures TLS itself.</summary>
     /// <returns>The decision and its message, or null for any setting other than HTTP or transport TLS.</returns>
-    private static Objection? AgainstTls(string name)
+    private static SettingProblem? AgainstTls(string name)
     {
         if (name.Split('.') is not ["xpack", "security", var layer, "ssl", var part, ..]) return null;
         if (layer is not ("http" or "transport")) return null;
@@ -93,7 +93,7 @@ internal static partial class PipelineSettings
 
     // Checks node.roles in elasticsearch.yml for a cluster whose master-eligible nodes take their roles from that file. These nodes also
     // hold shards, so the list must include both the master and the data role.
-    private static Objection AgainstRoles(IReadOnlyList<string> roles)
+    private static SettingProblem AgainstRoles(IReadOnlyList<string> roles)
     {
         var unknown = roles.Except(NodeRole.All).FirstOrDefault();
         if (unknown is not null) return Refused($"has the unknown role {unknown}", Roles);
@@ -107,14 +107,14 @@ internal static partial class PipelineSettings
         return Kept("applies to the master-eligible slots only", Roles);
     }
 
-    private static Objection Refused(string what, Remedy remedy) =>
-        new(Treatment.Refused, what, $"delete it; {remedy}");
+    private static SettingProblem Refused(string what, Remedy remedy) =>
+        new(SettingHandling.Refused, what, $"delete it; {remedy}");
 
-    private static Objection Ignored(Remedy remedy) =>
-        new(Treatment.Ignored, "is ignored", $"delete it; {remedy}");
+    private static SettingProblem Ignored(Remedy remedy) =>
+        new(SettingHandling.Ignored, "is ignored", $"delete it; {remedy}");
 
-    private static Objection Kept(string what, Remedy remedy) =>
-        new(Treatment.Kept, what, $"delete it unless you need it; {remedy}");
+    private static SettingProblem Kept(string what, Remedy remedy) =>
+        new(SettingHandling.Kept, what, $"delete it unless you need it; {remedy}");
 
     // This matches the wildcard address, and an address that each node looks up for itself, such as _site_.
     [GeneratedRegex(@"^(0|0\.0\.0\.0|::|_(?!local).+_|\$\{.+)\z")]

@@ -34,8 +34,8 @@ internal sealed partial class SettingsReview(
         var objection = PipelineSettings.Against(setting, nodes)
             ?? AgainstLogFolder(setting)
             ?? AgainstVolume(setting)
-            ?? ReindexFit.Against(setting.Name, setting.Values, nodes.ReindexFrom);
-        var isKept = objection is null || objection.Treatment == Treatment.Kept;
+            ?? ReindexFirewallCheck.Against(setting.Name, setting.Values, nodes.ReindexFrom);
+        var isKept = objection is null || objection.Treatment == SettingHandling.Kept;
         var isSecret = isKept && SecretSettings.Report(ImageKind.Elasticsearch, _file, setting, findings);
         if (objection is not null) Report(setting, objection, isSecret);
         if (!isKept) return false;
@@ -47,31 +47,31 @@ internal sealed partial class SettingsReview(
         return true;
     }
 
-    private void Report(Setting setting, Objection objection, bool isSecret)
+    private void Report(Setting setting, SettingProblem objection, bool isSecret)
     {
         // The message omits the value of a secret. It also omits the value of any TLS setting, which may be a password or a key.
         var hidesValue = isSecret || setting.Name.Contains(".ssl.", StringComparison.Ordinal);
         var subject = hidesValue ? setting.Name : setting.Yaml;
         var problem = $"{subject} {objection.What}";
 
-        if (objection.Treatment == Treatment.Refused) findings.Refuse(_file, setting.Line, problem, objection.Remedy);
+        if (objection.Treatment == SettingHandling.Refused) findings.Refuse(_file, setting.Line, problem, objection.Remedy);
         else Warn(setting, problem, objection.Remedy);
     }
 
-    private Objection? AgainstLogFolder(Setting setting)
+    private SettingProblem? AgainstLogFolder(Setting setting)
     {
         if (!stockImage || setting is not { Name: "path.logs", Values: [var folder] }) return null;
         if (!RootOwnedFolder().IsMatch(folder)) return null;
 
         return new(
-            Treatment.Refused,
+            SettingHandling.Refused,
             "is a folder that Elasticsearch cannot write to in the image",
             "delete the setting; the log goes to CloudWatch");
     }
 
-    private Objection? AgainstVolume(Setting setting) =>
+    private SettingProblem? AgainstVolume(Setting setting) =>
         nodes.SmallestVolume is { } volume && setting.Values is [var value]
-            ? WatermarkFit.Against(setting.Name, value, volume)
+            ? WatermarkCheck.Against(setting.Name, value, volume)
             : null;
 
     private void CheckName(Setting setting)

@@ -8,7 +8,7 @@ namespace Quorum.Images.Kibana;
 /// Refuses Kibana settings that would lock users out. For example, <c>xpack.security.secureCookies</c> disables the login form over plain
 /// HTTP, which Quorum's tunnel to Kibana uses.
 /// </summary>
-internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFile file, Findings findings)
+internal sealed class KibanaLogin(IReadOnlyList<EffectiveSetting> settings, TextFile file, Findings findings)
 {
     private const string HttpsMark = "# reached by HTTPS";
     private const string SecureCookies = "xpack.security.secureCookies", SameSite = "xpack.security.sameSiteCookies";
@@ -53,7 +53,7 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         else RefuseWithoutHttps(providersSetting, problem, remedy);
     }
 
-    private static List<string> EnabledTypes(List<SettingInForce> given)
+    private static List<string> EnabledTypes(List<EffectiveSetting> given)
     {
         // In Kibana's older syntax, xpack.security.authc.providers is a list of provider types, such as [saml, basic].
         if (given is [{ Name: Providers } list]) return [.. list.Value.Split(',')];
@@ -66,7 +66,7 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         return [.. types];
     }
 
-    private void RefuseWithoutHttps(SettingInForce setting, string what, Remedy remedy)
+    private void RefuseWithoutHttps(EffectiveSetting setting, string what, Remedy remedy)
     {
         if (file.Text.Contains(HttpsMark, StringComparison.OrdinalIgnoreCase))
         {
@@ -81,8 +81,8 @@ internal sealed class KibanaLogin(IReadOnlyList<SettingInForce> settings, TextFi
         Refuse(setting, what, $"{remedy}; or {declareHttps}");
     }
 
-    private void Refuse(SettingInForce setting, string what, Remedy remedy) =>
+    private void Refuse(EffectiveSetting setting, string what, Remedy remedy) =>
         findings.Refuse(setting.File, setting.Line, $"{setting.Name} {what}", remedy);
 
-    private SettingInForce? Find(string name) => settings.FirstOrDefault(setting => setting.Name == name);
+    private EffectiveSetting? Find(string name) => settings.FirstOrDefault(setting => setting.Name == name);
 }

@@ -55,7 +55,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
             CheckValues(file.Path, setting);
         SecretSettings.CheckComments(ImageKind.Kibana, file, findings);
 
-        var inForce = SettingInForce.Of(file.Path, settings, variables, SettingOf);
+        var inForce = EffectiveSetting.Of(file.Path, settings, variables, SettingOf);
         foreach (var setting in inForce) CheckName(setting);
         foreach (var setting in inForce) CheckTimeout(setting);
         new KibanaLogin(inForce, file, findings).Check();
@@ -100,7 +100,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         }
     }
 
-    private void CheckName(SettingInForce setting)
+    private void CheckName(EffectiveSetting setting)
     {
         var reason = WhyReserved(setting.Name);
         if (reason is not null)
@@ -114,7 +114,7 @@ internal sealed partial class KibanaSettings(int major, InfraConfig infra, IRead
         else findings.Warn(setting.File, setting.Line, problem, $"before you upgrade to {removal.Major}, {removal.Instead}");
     }
 
-    private void CheckTimeout(SettingInForce setting)
+    private void CheckTimeout(EffectiveSetting setting)
     {
         if (setting.Name != "elasticsearch.requestTimeout" || infra.KibanaCertificate == "") return;
         if (!long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var milliseconds)) return;

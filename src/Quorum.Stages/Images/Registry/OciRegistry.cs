@@ -42,9 +42,9 @@ public sealed class OciRegistry(string repository, RegistryLogin login) : IDispo
         .Build();
 
     private readonly HttpClient _http =
-        new(Wire.Through(CaBundle.Handler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
+        new(HttpTransport.Through(CaBundle.Handler())) { BaseAddress = Endpoint(repository), Timeout = CallLimit };
 
-    internal ChangeWatch Changes { get; init; } = new();
+    internal WriteNotifier Changes { get; init; } = new();
 
     /// <summary>For one call.</summary>
     internal TimeSpan Limit { init => _http.Timeout = value; }

@@ -23,7 +23,7 @@ public sealed record QuorumSettings
     internal IReadOnlyList<string> EarlierProfiles { get; init; } = [];
 
     /// <summary><c>local</c>: the embedded AWS on loopback. <c>aws</c>: the account the credentials belong to.</summary>
-    [Setting(Carry.Address)]
+    [Setting(OptionPropagation.Address)]
     public required CloudKind Cloud { get; init; }
 
     /// <summary>
@@ -38,62 +38,62 @@ public sealed record QuorumSettings
     /// </summary>
     public bool OnThisMachine => Cloud == CloudKind.Local || AwsEndpoint is { IsLoopback: true };
 
-    [Setting(Carry.Address)]
+    [Setting(OptionPropagation.Address)]
     public required string ClusterName { get => Infra.ClusterName; init => Infra = Infra with { ClusterName = value }; }
 
-    [Setting(Carry.Address, "DeployRegion")]
+    [Setting(OptionPropagation.Address, "DeployRegion")]
     public required string Region { get => Infra.Region; init => Infra = Infra with { Region = value }; }
 
     /// <summary>A region to accept even though the AWS SDK does not list it yet.</summary>
-    [Setting(Carry.Address)]
+    [Setting(OptionPropagation.Address)]
     public string? NewRegion { get; init; }
 
     /// <summary>A file in the image's folder that takes the place of <c>config/elasticsearch.yml</c>.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public string? ElasticsearchYml { get; init; }
 
     /// <summary>The name of another profile whose files in <c>cluster/</c> also apply to this profile.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public string? ClusterFilesOf { get; init; }
 
     /// <summary>The 12-digit AWS account ID. Quorum refuses to deploy to any other account.</summary>
-    [Setting(Carry.Address, "DeployAccount")]
+    [Setting(OptionPropagation.Address, "DeployAccount")]
     public required string AccountId { get => Infra.AccountId; init => Infra = Infra with { AccountId = value }; }
 
     /// <summary>Port of the embedded AWS on 127.0.0.1 (Cloud = local only).</summary>
-    [Setting(Carry.Address), Range(Limits.MinPort, Limits.MaxPort)]
+    [Setting(OptionPropagation.Address), Range(Limits.MinPort, Limits.MaxPort)]
     public required int LocalPort { get; init; }
 
     /// <summary>How the embedded AWS runs ECS tasks: auto, containers or simulated.</summary>
-    [Setting(Carry.Shape), AllowedValues("auto", "containers", "simulated")]
+    [Setting(OptionPropagation.Shape), AllowedValues("auto", "containers", "simulated")]
     public required string LocalRuntime { get; init; }
 
-    [Setting(Carry.Shape), AllowedValues(InfraConfigValidator.ZoneCount)]
+    [Setting(OptionPropagation.Shape), AllowedValues(InfraConfigValidator.ZoneCount)]
     public required int ZoneCount { get; init; }
 
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public required int SlotsPerZone { get => Infra.SlotsPerZone; init => Infra = Infra with { SlotsPerZone = value }; }
 
-    [Setting(Carry.Shape, "SlotInstanceType")]
+    [Setting(OptionPropagation.Shape, "SlotInstanceType")]
     public required string InstanceType { get => Infra.InstanceType; init => Infra = Infra with { InstanceType = value }; }
 
     /// <summary>Size of each slot's data volume in GiB.</summary>
-    [Setting(Carry.Shape, "VolumeSize")]
+    [Setting(OptionPropagation.Shape, "VolumeSize")]
     public required int VolumeSizeGiB { get => Infra.VolumeSize; init => Infra = Infra with { VolumeSize = value }; }
 
     /// <inheritdoc cref="InfraConfig.NodeGroups"/>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public string NodeGroups { get => Infra.NodeGroups; init => Infra = Infra with { NodeGroups = value }; }
 
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public required string VpcCidr { get => Infra.VpcCidr; init => Infra = Infra with { VpcCidr = value }; }
 
     /// <summary>ECR repository name, e.g. <c>quorum/elasticsearch</c>.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public required string RepositoryName { get => Infra.RepositoryName; init => Infra = Infra with { RepositoryName = value }; }
 
     /// <summary>Whether the cluster has Kibana.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public bool Kibana { get => Infra.Kibana; init => Infra = Infra with { Kibana = value }; }
 
     /// <summary>
@@ -140,11 +140,11 @@ public sealed record QuorumSettings
         : this with { EnginePlatform = platform, Platform = Platforms.Contains(platform) ? Platform : platform };
 
     /// <summary>Elasticsearch version, e.g. <c>8.19.26</c>; the base image's tag must agree.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public required string ElasticsearchVersion { get; init; }
 
     /// <summary>Base image reference without digest, e.g. <c>docker.elastic.co/elasticsearch/elasticsearch:8.19.26</c>.</summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public string BaseImage { get => field ?? $"{OfficialImages}{ElasticsearchVersion}"; init; }
 
     /// <summary>
@@ -163,7 +163,7 @@ public sealed record QuorumSettings
     internal const string SecureTestImages = "quorum.test/elasticsearch-security:";
 
     /// <summary><c>linux/amd64</c>, <c>linux/arm64</c>, or both: <c>linux/amd64+linux/arm64</c>.</summary>
-    [Setting(Carry.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
+    [Setting(OptionPropagation.Shape, "ImagePlatform"), AllowedValues("linux/amd64", "linux/arm64", "linux/amd64+linux/arm64")]
     public required string Platform { get; init => field = string.Join('+', value.Split('+').Order(StringComparer.Ordinal)); }
 
     /// <summary>The individual platforms in <see cref="Platform"/>, in a fixed order.</summary>
@@ -172,38 +172,38 @@ public sealed record QuorumSettings
     internal static string PlatformOf(string type) => InstanceTypes.Find(type) is { Arm: true } ? "linux/arm64" : "linux/amd64";
 
     /// <summary>How REST calls reach the cluster: <c>direct</c> or <c>ssm</c>.</summary>
-    [Setting(Carry.Address, "ClusterAccess"), AllowedValues("direct", "ssm")]
+    [Setting(OptionPropagation.Address, "ClusterAccess"), AllowedValues("direct", "ssm")]
     public required string Access { get; init; }
 
     /// <summary>
     /// The path of session-manager-plugin, or null to find it on PATH. With <c>none</c>, each request is sent through SSM Run Command.
     /// </summary>
-    [Setting(Carry.Never)]
+    [Setting(OptionPropagation.Never)]
     public string? SessionPlugin { get; init; }
 
     /// <summary>Whether a new cluster gets TLS and users: <c>on</c>, or (only on the embedded AWS) <c>off</c>.</summary>
-    [Setting(Carry.Shape, "ClusterSecurity"), AllowedValues("on", "off")]
+    [Setting(OptionPropagation.Shape, "ClusterSecurity"), AllowedValues("on", "off")]
     public string Security { get; init; } = "on";
 
     /// <summary>The names of the roll's safety rules to skip. They are recorded in the stage's outcome.</summary>
-    [Setting(Carry.Never)]
+    [Setting(OptionPropagation.Never)]
     public IReadOnlyList<string> SkipRules { get; init; } = [];
 
     /// <summary>True when the smoke test may create, write and delete an index of its own.</summary>
-    [Setting(Carry.Shape), Required]
+    [Setting(OptionPropagation.Shape), Required]
     public bool WriteProbe { get; init; }
 
     /// <summary>
     /// Whether a roll writes to test indices to prove that no write is lost. If null, the value of <see cref="WriteProbe"/> applies.
     /// </summary>
-    [Setting(Carry.Shape)]
+    [Setting(OptionPropagation.Shape)]
     public bool? WriteProof { get; init; }
 
     /// <summary>
     /// Confirms that all applications have loaded the published CA certificates, so that port 9200 may switch to a certificate from a new
     /// CA.
     /// </summary>
-    [Setting(Carry.Never)]
+    [Setting(OptionPropagation.Never)]
     public bool ClientsRestarted { get; init; }
 
     /// <summary>The known Elasticsearch versions, from <see cref="KnownVersionsFile"/> or from Quorum's built-in list.</summary>
@@ -213,7 +213,7 @@ public sealed record QuorumSettings
     /// The known Elasticsearch version issues that the user accepts for this run, by their names in images/known-versions.json. The stage's
     /// result lists them.
     /// </summary>
-    [Setting(Carry.Never)]
+    [Setting(OptionPropagation.Never)]
     public IReadOnlyList<string> AllowVersions { get; init; } = [];
 
     /// <summary>The sources that the settings were read from. Null for settings that were created in code.</summary>

@@ -12,15 +12,15 @@ namespace Quorum.Input.Settings;
 /// </summary>
 /// <param name="carry">Whether the parameter is repeated in the commands that Quorum suggests.</param>
 [AttributeUsage(AttributeTargets.Property)]
-internal sealed class SettingAttribute(Carry carry, string? parameter = null) : Attribute
+internal sealed class SettingAttribute(OptionPropagation carry, string? parameter = null) : Attribute
 {
-    public Carry Carry { get; } = carry;
+    public OptionPropagation Carry { get; } = carry;
 
     public string? Parameter { get; } = parameter;
 }
 
 /// <summary>A parameter and the property that it fills.</summary>
-internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Carry)
+internal sealed record Setting(string Parameter, PropertyInfo Property, OptionPropagation Carry)
 {
     public static IReadOnlyList<Setting> All { get; } =
     [
@@ -33,10 +33,10 @@ internal sealed record Setting(string Parameter, PropertyInfo Property, Carry Ca
     /// Lists each setting's command-line option, and whether Quorum copies the option into the commands that it suggests.
     /// <c>--infra-options</c> is copied because it can specify where the cluster's Pulumi state is stored.
     /// </summary>
-    public static IReadOnlyList<(string Name, Carry Carry)> Options { get; } =
+    public static IReadOnlyList<(string Name, OptionPropagation Carry)> Options { get; } =
     [
         .. All.Select(setting => ($"--{InputProblem.Kebab(setting.Parameter)}", setting.Carry)),
-        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", Carry.Address),
+        ($"--{InputProblem.Kebab(InfraOptions.Parameter)}", OptionPropagation.Address),
     ];
 
     /// <summary>Describes how this run was started, so that suggested commands can repeat its profile and options.</summary>

@@ -24,7 +24,7 @@ internal sealed class NodeJournal(ProvisionedCluster cluster)
         var causes = deployed.Nodes?.Release is { } release && release != QuorumRelease.Own
             ? [$"Quorum {release} → {QuorumRelease.Own}"]
             : RestartCause.Of(next);
-        var part = Store.Own(next.Content, next.Nodes, deployed.Nodes) with { OnStack = PartContent.OfStack(Settings) };
+        var part = Store.Own(next.Content, next.Nodes, deployed.Nodes) with { OnStack = ConfigurationHash.OfStack(Settings) };
         var nodes = PartJournal.StepTo(next.Record, StepKind.Nodes, part, next.Nodes) with
         {
             State = StepState.Planned,

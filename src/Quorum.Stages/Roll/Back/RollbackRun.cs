@@ -58,7 +58,7 @@ internal sealed class RollbackRun(ProvisionedCluster cluster, DeploymentRecord r
 
         var isListed = deployed.LastChange?.Revisions is not null;
         var unlisted = isListed ? null : await new RollbackPoints(cluster).FindUnlistedAsync(cancellation);
-        if (unlisted is not null) deployed = Replay.AfterUnlistedRoll(deployed, unlisted);
+        if (unlisted is not null) deployed = HistoryReplay.AfterUnlistedRoll(deployed, unlisted);
         if (deployed.LastChange is not { Revisions.Count: > 0 } change)
             throw new StageException(
                 "There is nothing to roll back, because no deployment on record has changed the nodes. "

@@ -37,7 +37,7 @@ internal sealed class BastionProof(
 
     private readonly Uri[] _nodes = endpoint is null ? [.. client.Nodes] : [.. client.Nodes, endpoint];
     private readonly Dictionary<int, LocalView> _views = [];
-    private Collected _first = null!;
+    private PollResult _first = null!;
     private DateTimeOffset _began;
     private int _starts, _read;
 
@@ -91,10 +91,10 @@ internal sealed class BastionProof(
         }
     }
 
-    private Task<Collected> CollectAsync(string what) =>
+    private Task<PollResult> CollectAsync(string what) =>
         SendAsync(client, run, what, new() { ["start"] = _starts, ["from"] = _read }, CancellationToken.None);
 
-    private async Task<Collected> BeginAsync()
+    private async Task<PollResult> BeginAsync()
     {
         var started = await SendAsync(client, run, "start", StartOrder(), CancellationToken.None);
         _starts++;
@@ -135,21 +135,21 @@ internal sealed class BastionProof(
     }
 
     // Every bastion job must specify a node. This job sends no request to Elasticsearch, so any node will do, even a node that is down.
-    private static Task<Collected> SendAsync(
+    private static Task<PollResult> SendAsync(
         ElasticsearchClient client, string run, string what, JsonObject order, CancellationToken cancellation)
     {
         order["run"] = run;
         order["do"] = what;
 
         var anyNode = client.Only(client.Nodes[0]);
-        return anyNode.RunJobAsync<Collected>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
+        return anyNode.RunJobAsync<PollResult>($"/proof/{what}", new("proof", order, TimeSpan.Zero), cancellation);
     }
 
     /// <summary>
     /// Adds newly downloaded log lines of <c>proof.py</c>, which sends test writes and reads during a roll, to the results.
     /// </summary>
     /// <returns>True if the script is still running on the bastion.</returns>
-    private bool Replay(Collected collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
+    private bool Replay(PollResult collected, IReadOnlyList<ProofClient> clients, ProofWatcher watcher)
     {
         _read += collected.Log.Length;
         foreach (var text in collected.Log.Split('\n', StringSplitOptions.RemoveEmptyEntries))
@@ -181,7 +181,7 @@ internal sealed class BastionProof(
     /// <summary>The result of one poll of <c>proof.py</c>, the script on the bastion that sends test requests during a roll.</summary>
     /// <param name="Now">Milliseconds since the script started.</param>
     /// <param name="Log">The lines that the script has logged since the previous poll, in ASCII.</param>
-    private sealed record Collected(bool Runs, long Now, string Log);
+    private sealed record PollResult(bool Runs, long Now, string Log);
 
     /// <param name="Number">The number of the document that was written.</param>
     /// <param name="Text">Depending on the kind of line: the error, the cluster health, or a node's changed view of the cluster.</param>

@@ -117,7 +117,8 @@ internal static partial class FullSnapshots
 
     /// <summary>Returns the names of the user indices. Backing indices are replaced by the name of their data stream.</summary>
     public static HashSet<string> UserNames(IEnumerable<string> indices) =>
-        [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? IndexForms.FirstName(index)).Where(RestoreSelection.IsUserData)];
+        [.. indices.Select(index => RestoreSelection.StreamOf(index) ?? IndexNameVariants.FirstName(index))
+            .Where(RestoreSelection.IsUserData)];
 
     private static bool MayBeFull(SnapshotContent snapshot) => IsComplete(snapshot) && UserNames(snapshot.Indices).Count > 0;
 

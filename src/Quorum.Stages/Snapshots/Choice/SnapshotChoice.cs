@@ -29,7 +29,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         var names = patterns.SelectMany(pattern => NamesFor(pattern, candidates, all)).Distinct().ToList();
 
         // An exact name wins over the downsample that a wildcard has found for the same index.
-        names.RemoveAll(name => IndexForms.IsDownsampled(name) && patterns.Contains(IndexForms.FirstName(name)));
+        names.RemoveAll(name => IndexNameVariants.IsDownsampled(name) && patterns.Contains(IndexNameVariants.FirstName(name)));
         var bySnapshot = names.ToLookup(name => BestAmong(candidates, name));
 
         var parts = candidates
@@ -86,7 +86,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
     private static bool HasAllDocuments(SnapshotContent snapshot, string name)
     {
         var form = FormIn(snapshot, name);
-        return HasCompleteCopy(snapshot, form) && (form == name || !IndexForms.IsDownsampled(form));
+        return HasCompleteCopy(snapshot, form) && (form == name || !IndexNameVariants.IsDownsampled(form));
     }
 
     /// <summary>Returns the name under which the snapshot has the index, which ILM may have renamed.</summary>
@@ -95,7 +95,7 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         if (snapshot.DataStreams.Contains(name) || snapshot.Indices.Contains(name)) return name;
 
         var similar = snapshot with { Indices = [.. snapshot.Indices.Where(index => index.EndsWith(name, StringComparison.Ordinal))] };
-        return IndexForms.In(similar).InUse(name) ?? name;
+        return IndexNameVariants.In(similar).InUse(name) ?? name;
     }
 
     private static bool HasCompleteCopy(SnapshotContent snapshot, string name)
@@ -125,8 +125,8 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
         foreach (var snapshot in newerParts.Append(full).OfType<SnapshotContent>())
         {
             // An older snapshot may have an earlier form of the same index.
-            var inNewer = names.Where(IndexForms.IsNumbered).Select(IndexForms.FirstName).ToHashSet();
-            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexForms.FirstName(name))));
+            var inNewer = names.Where(IndexNameVariants.IsNumbered).Select(IndexNameVariants.FirstName).ToHashSet();
+            names.AddRange(Matching(snapshot).Where(name => !inNewer.Contains(IndexNameVariants.FirstName(name))));
         }
 
         if (names.Count > 0) return names;
@@ -143,13 +143,13 @@ internal sealed record SnapshotChoice(IReadOnlyList<RestorePart> Parts, string[]
                 Indices = [.. snapshot.Indices.Union(failed)],
                 DataStreams = [.. snapshot.DataStreams.Union(failedStreams)],
             };
-            var forms = IndexForms.In(snapshot);
+            var forms = IndexNameVariants.In(snapshot);
             var matching = RestoreSelection.Indices(meant, RequestFor(pattern)).Select(RestoreSelection.NameOf);
             return [.. matching.Select(name => KeepsItsName(name) ? name : forms.KnownAs(name))];
         }
 
         // A downsample keeps its own name, so that a wildcard does not bring back all the raw documents from older snapshots.
-        static bool KeepsItsName(string name) => IndexForms.IsDownsampled(name) || !IndexForms.IsNumbered(name);
+        static bool KeepsItsName(string name) => IndexNameVariants.IsDownsampled(name) || !IndexNameVariants.IsNumbered(name);
     }
 
     private static void PutFeaturesFirst(

@@ -15,22 +15,22 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
     /// <summary>The phases of the current policy, or null if the cluster lacks it.</summary>
     public JsonNode? Phases { get; init; }
 
-    public SeriesPlace Place { get; init; } = SeriesPlace.Outside;
+    public SeriesPosition Place { get; init; } = SeriesPosition.Outside;
 
     public bool IsInStream { get; init; }
 
     public string Name => Index.Name;
 
-    public LifecycleFate Fate
+    public NextLifecycleAction Fate
     {
         get
         {
             var fate = LifecycleRule.FateOf(Place, Phases, Age);
-            return fate == LifecycleFate.Nothing && !MayResume && !CanRestart ? LifecycleFate.CannotRestart : fate;
+            return fate == NextLifecycleAction.Nothing && !MayResume && !CanRestart ? NextLifecycleAction.CannotRestart : fate;
         }
     }
 
-    public bool LosesPolicy => Fate is not (LifecycleFate.Nothing or LifecycleFate.RollsOver);
+    public bool LosesPolicy => Fate is not (NextLifecycleAction.Nothing or NextLifecycleAction.RollsOver);
 
     /// <summary>True if the step and the cached phase that the snapshot saved must be removed.</summary>
     public bool LosesProgress => Progress.Phase is not null && !(Continues && MayResume);
@@ -41,9 +41,9 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
 
     private bool PolicyRollsOver => Phases is null ? HasSeries : LifecycleRule.RolloverOf(Phases) is not null;
 
-    private bool HasRolledOver => PolicyRollsOver && Place == SeriesPlace.RolledOver;
+    private bool HasRolledOver => PolicyRollsOver && Place == SeriesPosition.RolledOver;
 
-    private bool AwaitsRollover => PolicyRollsOver && Place == SeriesPlace.WriteIndex;
+    private bool AwaitsRollover => PolicyRollsOver && Place == SeriesPosition.WriteIndex;
 
     /// <summary>
     /// In the middle of a phase, ILM would follow the snapshot's copy of the policy. It could also wait for an action that nobody runs, or
@@ -55,7 +55,7 @@ internal sealed partial record HeldIndex(IndexSettings Index, IlmProgress Progre
         && (!PolicyRollsOver || (HasRolledOver && Mark.Date is not null));
 
     /// <summary>The rollover step fails without an alias or a stream, and a downsample fails if the index is already coarser.</summary>
-    private bool CanRestart => (HasSeries || !PolicyRollsOver) && !(IndexForms.IsDownsampled(Name) && PolicyDownsamples);
+    private bool CanRestart => (HasSeries || !PolicyRollsOver) && !(IndexNameVariants.IsDownsampled(Name) && PolicyDownsamples);
 
     private bool PolicyDownsamples => (Phases as JsonObject ?? []).Any(phase => phase.Value?["actions"]?["downsample"] is not null);
 

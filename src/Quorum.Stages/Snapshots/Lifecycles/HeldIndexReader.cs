@@ -25,28 +25,30 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
             Place = PlaceOf(index),
         });
 
-        SeriesPlace PlaceOf(HeldIndex index)
+        SeriesPosition PlaceOf(HeldIndex index)
         {
-            if (IsKnownToBeOld(index)) return SeriesPlace.RolledOver;
-            return inStreams.TryGetValue(index.Name, out var place) ? place : inAliases.GetValueOrDefault(index.Name, SeriesPlace.Outside);
+            if (IsKnownToBeOld(index)) return SeriesPosition.RolledOver;
+            return inStreams.TryGetValue(index.Name, out var place)
+                ? place
+                : inAliases.GetValueOrDefault(index.Name, SeriesPosition.Outside);
         }
     }
 
     private static bool IsKnownToBeOld(HeldIndex index) => index.Mark.IsIndexingComplete || index.Progress.RolledOverAt is not null;
 
-    private async Task<Dictionary<string, SeriesPlace>> PlacesInStreamsAsync()
+    private async Task<Dictionary<string, SeriesPosition>> PlacesInStreamsAsync()
     {
         var streams = await client.DataStreamsAsync(cancellation);
         var places =
             from backing in streams.Values
             from index in backing
-            select (index, index == backing[^1] ? SeriesPlace.WriteIndex : SeriesPlace.RolledOver);
+            select (index, index == backing[^1] ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver);
         return places.ToDictionary();
     }
 
-    private async Task<Dictionary<string, SeriesPlace>> PlacesInAliasesAsync(List<HeldIndex> indices)
+    private async Task<Dictionary<string, SeriesPosition>> PlacesInAliasesAsync(List<HeldIndex> indices)
     {
-        var places = new Dictionary<string, SeriesPlace>();
+        var places = new Dictionary<string, SeriesPosition>();
         if (indices is []) return places;
 
         var holders = await client.AliasesAsync(cancellation);
@@ -57,7 +59,7 @@ internal sealed class HeldIndexReader(ElasticsearchClient client, CancellationTo
             if (described.GetValueOrDefault(index.Name)?.Aliases[alias] is not { } options) continue;
 
             var writes = options["is_write_index"] is { } given ? $"{given}" == "true" : holders.GetValueOrDefault(alias) is [_];
-            places[index.Name] = writes ? SeriesPlace.WriteIndex : SeriesPlace.RolledOver;
+            places[index.Name] = writes ? SeriesPosition.WriteIndex : SeriesPosition.RolledOver;
         }
 
         return places;

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 namespace Quorum.Snapshots.Lifecycles;
 
 /// <summary>What an index lifecycle policy would do next to a newly restored index.</summary>
-internal enum LifecycleFate
+internal enum NextLifecycleAction
 {
     Nothing,
 
@@ -22,7 +22,7 @@ internal enum LifecycleFate
 }
 
 /// <summary>The place of an index in its data stream or rollover alias.</summary>
-internal enum SeriesPlace { WriteIndex, RolledOver, Outside }
+internal enum SeriesPosition { WriteIndex, RolledOver, Outside }
 
 /// <summary>Predicts what an ILM policy will do to an index right after a restore, such as deleting it because of its age.</summary>
 internal static partial class LifecycleRule
@@ -34,20 +34,20 @@ internal static partial class LifecycleRule
     public static readonly TimeSpan Soon = TimeSpan.FromHours(1);
 
     /// <param name="age">The time since the index's rollover, or since its creation if it has not rolled over.</param>
-    public static LifecycleFate FateOf(SeriesPlace place, JsonNode? phases, TimeSpan age)
+    public static NextLifecycleAction FateOf(SeriesPosition place, JsonNode? phases, TimeSpan age)
     {
         if (RolloverOf(phases) is { } rollover)
         {
-            if (place == SeriesPlace.Outside) return LifecycleFate.Stalls;
-            if (place == SeriesPlace.WriteIndex)
-                return age >= SpanOf(rollover["max_age"]) ? LifecycleFate.RollsOver : LifecycleFate.Nothing;
+            if (place == SeriesPosition.Outside) return NextLifecycleAction.Stalls;
+            if (place == SeriesPosition.WriteIndex)
+                return age >= SpanOf(rollover["max_age"]) ? NextLifecycleAction.RollsOver : NextLifecycleAction.Nothing;
         }
 
         var deletion = phases?["delete"];
-        if (deletion?["actions"]?["delete"] is null) return LifecycleFate.Nothing;
+        if (deletion?["actions"]?["delete"] is null) return NextLifecycleAction.Nothing;
 
         var kept = SpanOf(deletion["min_age"]) ?? TimeSpan.Zero;
-        return age + Soon >= kept ? LifecycleFate.IsDeleted : LifecycleFate.Nothing;
+        return age + Soon >= kept ? NextLifecycleAction.IsDeleted : NextLifecycleAction.Nothing;
     }
 
     public static JsonNode? RolloverOf(JsonNode? phases) => phases?["hot"]?["actions"]?["rollover"];

@@ -73,7 +73,7 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         {
             var (policy, fate) = alike.Key;
             var names = RestoreSelection.Listed(alike);
-            if (fate == LifecycleFate.RollsOver)
+            if (fate == NextLifecycleAction.RollsOver)
                 _warnings.Add($"after this restore, ILM policy \"{policy}\" will soon roll over {names}, because max_age has passed; "
                     + "no action is needed");
             if (WhyDetached(fate) is not { } why) continue;
@@ -85,11 +85,12 @@ internal sealed class RestoredLifecycles(CommandRun run, ElasticsearchClient cli
         }
     }
 
-    private static string? WhyDetached(LifecycleFate fate) => fate switch
+    private static string? WhyDetached(NextLifecycleAction fate) => fate switch
     {
-        LifecycleFate.Stalls => "the policy cannot roll over a former write index",
-        LifecycleFate.IsDeleted => "the policy would delete the restored data at once",
-        LifecycleFate.CannotRestart => "the saved step is not safe to resume, and the policy cannot repeat its rollover or downsample",
+        NextLifecycleAction.Stalls => "the policy cannot roll over a former write index",
+        NextLifecycleAction.IsDeleted => "the policy would delete the restored data at once",
+        NextLifecycleAction.CannotRestart =>
+            "the saved step is not safe to resume, and the policy cannot repeat its rollover or downsample",
         _ => null,
     };
 

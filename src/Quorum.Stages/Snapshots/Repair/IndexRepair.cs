@@ -12,13 +12,13 @@ namespace Quorum.Snapshots.Repair;
 /// complete temporary copy. It then closes the index and restores a snapshot of the copy over it. Every step before that restore can be
 /// reverted.
 /// </summary>
-internal sealed class IndexRepair(RepairSite site, RepairStore store, string name, Action<string> warn)
+internal sealed class IndexRepair(RepairContext site, RepairStore store, string name, Action<string> warn)
 {
-    private readonly Scratch _scratch = new(site, name);
+    private readonly RepairWorkspace _scratch = new(site, name);
 
     private ElasticsearchClient Client => site.Client;
 
-    private OpenRepair Open => store.Record.Of(name)!;
+    private UnfinishedRepair Open => store.Record.Of(name)!;
 
     /// <summary>
     /// Builds and verifies the temporary copy that will replace the damaged index. This step does not change the index's data, so it can
@@ -28,7 +28,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     public async Task PrepareAsync(DamagedIndex index, CancellationToken cancellation)
     {
         var today = await Client.DefinitionOfAsync(name, cancellation);
-        var repair = new OpenRepair(name, index.Snapshot.Snapshot, index.Lost)
+        var repair = new UnfinishedRepair(name, index.Snapshot.Snapshot, index.Lost)
         {
             Emptied = index.Emptied,
             Before = BeforeOf(today),
@@ -36,7 +36,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         await store.SaveAsync(repair, cancellation);
 
         await ClearArchivedAsync(today, cancellation);
-        if (index.Stream is { } stream) await new StreamDetour(site, index, stream, warn).OpenAsync(cancellation);
+        if (index.Stream is { } stream) await new RepairRollover(site, index, stream, warn).OpenAsync(cancellation);
 
         await _scratch.DeleteAsync(cancellation);
         await new VerifiedCopy(site, index, today, SettingsOf(today)).RestoreSavedAsync(cancellation);
@@ -72,7 +72,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         await HoldLifecycleAsync(today, order.Settings, cancellation);
 
         await Client.CloseIndexAsync(name, cancellation);
-        await Client.RestoreIndexAsync(RepairSite.Repository, replacement.Snapshot, order, cancellation);
+        await Client.RestoreIndexAsync(RepairContext.Repository, replacement.Snapshot, order, cancellation);
 
         var dead = DeadFilters();
         if (dead.Length > 0) warn($"restored {name} without the allocation filters that no node matches: {RestoreSelection.Listed(dead)}");
@@ -168,7 +168,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         foreach (var (setting, value) in hold) settings[setting] = $"{value}";
     }
 
-    private async Task RevertStateAsync(IndexBefore before, CancellationToken cancellation)
+    private async Task RevertStateAsync(OriginalIndexState before, CancellationToken cancellation)
     {
         var names = await Client.NamesInUseAsync(cancellation);
         if (!names.Contains(name)) return;
@@ -192,7 +192,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
     /// Returns the index's state before the repair. Prefers the recorded state, because an interrupted run may have blocked, opened or
     /// closed the index.
     /// </summary>
-    private IndexBefore BeforeOf(IndexDefinition today)
+    private OriginalIndexState BeforeOf(IndexDefinition today)
     {
         var recorded = store.Record.Of(name)?.Before;
         if (recorded is not null && recorded.Uuid == today.Uuid) return recorded with { History = today.History };
@@ -227,7 +227,7 @@ internal sealed class IndexRepair(RepairSite site, RepairStore store, string nam
         }
     }
 
-    private async Task<string> CompareAsync(OpenRepair repair, CancellationToken cancellation)
+    private async Task<string> CompareAsync(UnfinishedRepair repair, CancellationToken cancellation)
     {
         var copy = repair.Replacement!.Copy;
         var primaries = await site.PrimariesAsync(name, cancellation);

@@ -20,7 +20,7 @@ internal sealed record LostShards(string Index, IReadOnlyList<ShardSearch> Searc
     /// Reads the lost shards. Waits while Elasticsearch is still searching for shard copies, as it does after a node joins or an index
     /// opens.
     /// </summary>
-    public static async Task<LostShards> ReadAsync(RepairSite site, string index, CancellationToken cancellation)
+    public static async Task<LostShards> ReadAsync(RepairContext site, string index, CancellationToken cancellation)
     {
         var searches = new List<ShardSearch>();
         var wait = site.WaitFor($"Elasticsearch to find shard copies of {index}", SearchLimit);

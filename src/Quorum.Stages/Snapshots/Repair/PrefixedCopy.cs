@@ -7,7 +7,7 @@ namespace Quorum.Snapshots.Repair;
 /// <param name="IsRestored">True if the snapshot is already restored under this prefix. False if the name is free.</param>
 internal sealed record PrefixedCopy(string Prefix, bool IsRestored)
 {
-    public static async Task<PrefixedCopy> FindAsync(RepairSite site, DamagedIndex index, CancellationToken cancellation)
+    public static async Task<PrefixedCopy> FindAsync(RepairContext site, DamagedIndex index, CancellationToken cancellation)
     {
         for (var number = 1; ; number++)
         {

@@ -15,7 +15,7 @@ internal sealed record SkippedIndex(string Name, Problem Problem, bool IsPermane
 }
 
 /// <summary>Builds the advice for an index that cannot be repaired. Each option states what it loses, and the safest is first.</summary>
-internal sealed class RepairAlternatives(RepairSite site)
+internal sealed class RepairAlternatives(RepairContext site)
 {
     public const string CheckVolumesFirst =
         "Before any repair, check whether the lost data is on a detached volume. "
@@ -60,9 +60,9 @@ internal sealed class RepairAlternatives(RepairSite site)
         var giveUp = GiveUp(lost.Index, lost.Numbers);
         Remedy nextStep = $"as a last resort, recreate {lost} with no documents, "
             + $"which makes the loss permanent but keeps the other shards: {giveUp}";
-        var what = $"in repository {RepairSite.Repository}, no snapshot has all shards of the current index {lost.Index}. "
+        var what = $"in repository {RepairContext.Repository}, no snapshot has all shards of the current index {lost.Index}. "
             + "Other repositories were not searched, so check your backup first if you have one";
-        var first = IndexForms.FirstName(lost.Index);
+        var first = IndexNameVariants.FirstName(lost.Index);
         if (first == lost.Index) return new(lost.Index, new(what, nextStep));
 
         var beside = Advice.To("RestoreData").With("--restore-indices", first).With("--restore-prefix", "restored-");
@@ -70,11 +70,11 @@ internal sealed class RepairAlternatives(RepairSite site)
         return new(lost.Index, new(what, Remedy.Join([earlier, nextStep])));
     }
 
-    public static SkippedIndex SnapshotGone(OpenRepair refill)
+    public static SkippedIndex SnapshotGone(UnfinishedRepair refill)
     {
         var what = $"{refill} is only partly repaired, and its snapshot {refill.Snapshot} is gone. "
             + "A temporary index that Quorum restored earlier still has the snapshot's documents";
-        var copy = Scratch.SavedCopyOf(refill.Index);
+        var copy = RepairWorkspace.SavedCopyOf(refill.Index);
         Remedy nextStep = $"copy the missing documents from the index {copy}, and delete that index afterwards: {Advice.Docs("restore")}";
         return new(refill.Index, new(what, nextStep), IsPermanent: true) { KeepsCopy = true };
     }

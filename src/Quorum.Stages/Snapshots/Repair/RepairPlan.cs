@@ -9,10 +9,10 @@ internal sealed class RepairPlan
     public List<DamagedIndex> Damaged { get; } = [];
 
     /// <summary>The repairs in which an earlier run has already replaced the index.</summary>
-    public List<OpenRepair> Replaced { get; } = [];
+    public List<UnfinishedRepair> Replaced { get; } = [];
 
     /// <summary>The repairs that an earlier run began and that are no longer needed, or are not possible now.</summary>
-    public List<OpenRepair> Abandoned { get; } = [];
+    public List<UnfinishedRepair> Abandoned { get; } = [];
 
     public List<SkippedIndex> Left { get; } = [];
 

@@ -7,7 +7,7 @@ namespace Quorum.Snapshots.Repair;
 /// <summary>Plans each damaged index separately, so that an index that cannot be repaired does not block the others.</summary>
 /// <param name="snapshots">All snapshots of the cluster's own repository.</param>
 /// <param name="named">The name or name prefix of the requested snapshot. Null selects the newest.</param>
-internal sealed class RepairPlanner(RepairSite site, RepairRecord record, SnapshotCatalogue snapshots, string? named)
+internal sealed class RepairPlanner(RepairContext site, RepairRecord record, SnapshotCatalogue snapshots, string? named)
 {
     /// <summary>The blocks that prevent reading or closing an index.</summary>
     private static readonly string[] Blocks = ["index.blocks.read_only", "index.blocks.read", "index.blocks.metadata"];
@@ -36,7 +36,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
         return _plan;
     }
 
-    private async Task<bool> IsReplacedAsync(OpenRepair open, CancellationToken cancellation)
+    private async Task<bool> IsReplacedAsync(UnfinishedRepair open, CancellationToken cancellation)
     {
         if (!site.Seen.Indices.ContainsKey(open.Index)) return false;
 
@@ -77,7 +77,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
         var index = new DamagedIndex(name, snapshot.IndexDetails[name].ShardCount, lost.Numbers, snapshot)
         {
             Emptied = emptied,
-            Stream = await StreamDetour.FindAsync(site.Client, settings, cancellation),
+            Stream = await RepairRollover.FindAsync(site.Client, settings, cancellation),
             OutdatedOn = [.. lost.Outdated.Select(copy => copy.OutdatedOn!).Distinct()],
         };
         var obstacle = await ObstacleAsync(index, settings, cancellation);
@@ -100,7 +100,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
         var newest = await snapshots.FirstAsync(meant, snapshot => HasCompleteCopy(snapshot, index.Name), cancellation);
         if (newest is null) return null;
 
-        var detailed = await site.Client.SnapshotContentsAsync(RepairSite.Repository, newest.Snapshot, cancellation);
+        var detailed = await site.Client.SnapshotContentsAsync(RepairContext.Repository, newest.Snapshot, cancellation);
         var shards = detailed[0].IndexDetails.GetValueOrDefault(index.Name)?.ShardCount;
         return index["index.number_of_shards"] == $"{shards}" ? detailed[0] : null;
     }
@@ -112,7 +112,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
 
     private static bool IsMeant(string snapshot, string? wanted)
     {
-        if (snapshot.StartsWith(Scratch.Prefix, StringComparison.Ordinal)) return false;
+        if (snapshot.StartsWith(RepairWorkspace.Prefix, StringComparison.Ordinal)) return false;
         if (wanted is null) return true;
 
         return RequestedIndices.Matches(wanted, snapshot) || RequestedIndices.Matches($"{wanted.TrimEnd('-')}-*", snapshot);
@@ -126,7 +126,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
 
         if (!index.IsAllLost)
         {
-            var why = Faithfulness.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
+            var why = LosslessCopyCheck.WhyNot(await site.Client.DefinitionOfAsync(index.Name, cancellation));
             if (why is not null) return await _alternatives.UnfaithfulAsync(index, why, cancellation);
             if (site.ByCommands) return await _alternatives.WithoutTunnelAsync(index, cancellation);
         }
@@ -147,7 +147,7 @@ internal sealed class RepairPlanner(RepairSite site, RepairRecord record, Snapsh
     {
         // Skip the disk check if an interrupted repair left its temporary indices behind. The new repair deletes them and reuses their
         // space.
-        if (site.Seen.Names.Contains(Scratch.SavedCopyOf(index.Name))) return null;
+        if (site.Seen.Names.Contains(RepairWorkspace.SavedCopyOf(index.Name))) return null;
 
         var all = settings.All.ToDictionary();
         all["index.number_of_replicas"] = index.IsAllLost ? "0" : "1";

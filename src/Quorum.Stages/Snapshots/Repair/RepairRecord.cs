@@ -7,7 +7,7 @@ namespace Quorum.Snapshots.Repair;
 
 /// <summary>Lists the indices whose repair is unfinished. It has its own SSM parameter, so no other restore overwrites it.</summary>
 /// <param name="Cluster">The UUID of the cluster that has these indices.</param>
-internal sealed record RepairRecord(string Cluster, IReadOnlyList<OpenRepair> Open)
+internal sealed record RepairRecord(string Cluster, IReadOnlyList<UnfinishedRepair> Open)
 {
     private static readonly JsonSerializerOptions Strict = new()
     {
@@ -23,9 +23,9 @@ internal sealed record RepairRecord(string Cluster, IReadOnlyList<OpenRepair> Op
         return isOurs ? record! : new(cluster, []);
     }
 
-    public OpenRepair? Of(string index) => Open.FirstOrDefault(repair => repair.Index == index);
+    public UnfinishedRepair? Of(string index) => Open.FirstOrDefault(repair => repair.Index == index);
 
-    public RepairRecord With(OpenRepair repair) => this with { Open = [.. Without(repair.Index).Open, repair] };
+    public RepairRecord With(UnfinishedRepair repair) => this with { Open = [.. Without(repair.Index).Open, repair] };
 
     public RepairRecord Without(string index) => this with { Open = [.. Open.Where(repair => repair.Index != index)] };
 
@@ -35,7 +35,7 @@ internal sealed record RepairRecord(string Cluster, IReadOnlyList<OpenRepair> Op
 /// <summary>The state that is needed to resume a repair and cannot be read from the cluster.</summary>
 /// <param name="Snapshot">The snapshot that has the lost shards.</param>
 /// <param name="Lost">The shards to refill from the snapshot.</param>
-internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
+internal sealed record UnfinishedRepair(string Index, string Snapshot, int[] Lost)
 {
     /// <inheritdoc cref="DamagedIndex.Emptied"/>
     public int[] Emptied { get; init; } = [];
@@ -44,7 +44,7 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
     /// The index's state before the repair. Null until the repair starts to change the index, or if an earlier Quorum release recorded the
     /// repair.
     /// </summary>
-    public IndexBefore? Before { get; init; }
+    public OriginalIndexState? Before { get; init; }
 
     /// <summary>The rebuilt copy to restore over the damaged index. It is null until the repair has built and verified that copy.</summary>
     public Replacement? Replacement { get; init; }
@@ -60,7 +60,7 @@ internal sealed record OpenRepair(string Index, string Snapshot, int[] Lost)
 }
 
 /// <summary>The state of an index before its repair began.</summary>
-internal sealed record IndexBefore(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
+internal sealed record OriginalIndexState(string? Uuid, string? History, bool WasClosed, bool RefusedWrites);
 
 /// <summary>
 /// The data with which a repair overwrites a damaged index. The repair builds a complete temporary index, and then restores a snapshot with

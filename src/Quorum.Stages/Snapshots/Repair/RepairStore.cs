@@ -30,7 +30,7 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         {
             // An older Quorum release recorded this index repair, and may have finished it without clearing the record. Those releases
             // deleted their temporary index at the end, so the repair is unfinished only if that index exists.
-            var isUnfinished = hasIndex(Scratch.SavedCopyOf(index));
+            var isUnfinished = hasIndex(RepairWorkspace.SavedCopyOf(index));
             if (isUnfinished && Record.Of(index) is null)
                 Record = Record.With(new(index, restore.Snapshot, shards) { Emptied = shards });
         }
@@ -46,7 +46,7 @@ internal sealed class RepairStore(IAmazonSimpleSystemsManagement ssm, string par
         return _hasRefills;
     }
 
-    public Task SaveAsync(OpenRepair repair, CancellationToken cancellation) => WriteAsync(Record.With(repair), cancellation);
+    public Task SaveAsync(UnfinishedRepair repair, CancellationToken cancellation) => WriteAsync(Record.With(repair), cancellation);
 
     public Task RemoveAsync(string index, CancellationToken cancellation) =>
         WriteAsync(Record.Without(index), cancellation);

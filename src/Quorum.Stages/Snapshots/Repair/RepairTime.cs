@@ -20,7 +20,7 @@ internal sealed record RepairTime(TimeSpan Total, TimeSpan Blocked, TimeSpan Res
     /// </summary>
     private const int Trips = 3;
 
-    public static RepairTime Of(DamagedIndex index, RepairSite site)
+    public static RepairTime Of(DamagedIndex index, RepairContext site)
     {
         var shard = (double)index.Snapshot.IndexDetails[index.Name].SizeInBytes / index.Shards;
         var nodes = site.Seen.CopyRates;

@@ -32,7 +32,7 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         RestoreRecord? open = null,
         bool resumes = false)
     {
-        var firstNames = site.Indices.Values.ToDictionary(index => index.Name, IndexForms.FirstName);
+        var firstNames = site.Indices.Values.ToDictionary(index => index.Name, IndexNameVariants.FirstName);
 
         // A system index can only be restored as part of its feature state.
         var ofFeatures = snapshots.SelectMany(each => each.FeatureStates).SelectMany(feature => feature.Indices);
@@ -95,6 +95,6 @@ internal sealed record RequestedIndices(IReadOnlyList<string> ToRepair, RestoreR
         var candidates = RestoreSelection.Candidates(snapshots, request, site.Oldest);
         var names = SnapshotChoice.NamesFor(pattern, candidates, snapshots);
         var live = site.FormsByFirstName();
-        return names.Where(name => name != pattern && !site.Names.Contains(name) && !live.Contains(IndexForms.FirstName(name)));
+        return names.Where(name => name != pattern && !site.Names.Contains(name) && !live.Contains(IndexNameVariants.FirstName(name)));
     }
 }

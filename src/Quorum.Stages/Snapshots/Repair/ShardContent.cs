@@ -5,7 +5,7 @@ using Quorum.Foundation;
 namespace Quorum.Snapshots.Repair;
 
 /// <summary>Reads the documents of shards, to copy and to compare them.</summary>
-internal sealed class ShardContent(RepairSite site)
+internal sealed class ShardContent(RepairContext site)
 {
     /// <summary>
     /// The most documents that the repair of a red index compares one by one with their copies. Above this limit, only the counts are
@@ -16,7 +16,7 @@ internal sealed class ShardContent(RepairSite site)
     /// <summary>Reads the shards' documents page by page, and computes their checksum.</summary>
     /// <param name="take">Receives each page, and returns the documents to include in the checksum. If reading restarts, this callback
     /// receives the same documents again.</param>
-    public Task<ContentSum> SumAsync(
+    public Task<ContentChecksum> SumAsync(
         string index,
         int[] shards,
         string activity,
@@ -36,7 +36,7 @@ internal sealed class ShardContent(RepairSite site)
     {
         if (shards.Length == 0) return true;
 
-        await new RedRefresh(site, index).RunAsync(cancellation);
+        await new RedIndexRefresh(site, index).RunAsync(cancellation);
         await site.Client.RefreshAsync(other, cancellation);
         var count = await site.Client.CountInAsync(index, shards, cancellation);
         if (count != await site.Client.CountInAsync(other, shards, cancellation)) return false;
@@ -45,11 +45,11 @@ internal sealed class ShardContent(RepairSite site)
 
         return (await VersionsAsync(index)).Matches(await VersionsAsync(other));
 
-        Task<ContentSum> VersionsAsync(string of) =>
+        Task<ContentChecksum> VersionsAsync(string of) =>
             SumAsync(new(of, DocumentPart.Version, shards), "comparing", allowsRounding: false, Task.FromResult, cancellation);
     }
 
-    private async Task<ContentSum> SumAsync(
+    private async Task<ContentChecksum> SumAsync(
         DocumentQuery query,
         string activity,
         bool allowsRounding,
@@ -60,9 +60,9 @@ internal sealed class ShardContent(RepairSite site)
         var label = DamagedIndex.Label(query.Index, query.Shards!);
         return await site.Client.ReadDocumentsAsync(query, SumOfAsync, cancellation);
 
-        async Task<ContentSum> SumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
+        async Task<ContentChecksum> SumOfAsync(IAsyncEnumerable<FoundDocument[]> pages)
         {
-            var sum = new ContentSum(allowsRounding);
+            var sum = new ContentChecksum(allowsRounding);
             var (began, read) = (site.Clock.Now, 0L);
             await foreach (var page in pages)
             {

@@ -10,9 +10,9 @@ namespace Quorum.Snapshots.Repair;
 /// Rebuilds a red index under a temporary name and verifies the result, without changing the red index. Healthy shards are copied from the
 /// live index by snapshot and restore. Lost shards are filled, document by document, from an earlier snapshot.
 /// </summary>
-internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDefinition today, RepairSettings settings)
+internal sealed class VerifiedCopy(RepairContext site, DamagedIndex index, IndexDefinition today, RepairSettings settings)
 {
-    private readonly Scratch _scratch = new(site, index.Name);
+    private readonly RepairWorkspace _scratch = new(site, index.Name);
     private readonly ShardContent _content = new(site);
 
     /// <summary>Restores the index from its snapshot under a temporary name. Writes need not be blocked for this step.</summary>
@@ -37,7 +37,7 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
     /// Builds the index that will replace the damaged index. The caller must first block writes to the damaged index, but leave its
     /// surviving shards readable.
     /// </summary>
-    /// <exception cref="UnfaithfulCopyException">The copied documents differ from the originals.</exception>
+    /// <exception cref="LossyCopyException">The copied documents differ from the originals.</exception>
     public async Task<Replacement> CompleteAsync(CancellationToken cancellation)
     {
         if (index.IsAllLost) return await WithTodaysMappingsAsync(cancellation);
@@ -81,7 +81,7 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
     private async Task RefillAsync(int shard, CancellationToken cancellation)
     {
         var complete = _scratch.CompleteCopy;
-        var allowsRounding = site.HidesVectors && Faithfulness.HasDenseVectors(today);
+        var allowsRounding = site.HidesVectors && LosslessCopyCheck.HasDenseVectors(today);
 
         // Earlier Quorum releases began a repair by recreating the lost shard as an empty shard. If such a repair was interrupted, clients
         // may have written to the shard since. Do not overwrite their documents with older ones from the snapshot.
@@ -92,11 +92,11 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         await site.Client.RefreshAsync(complete, cancellation);
         var found = await SumAsync(complete, "comparing", Task.FromResult);
         if (!found.Matches(expected))
-            throw new UnfaithfulCopyException(
+            throw new LossyCopyException(
                 $"Quorum rebuilds a lost shard by copying its documents from the snapshot, but the documents of shard {shard} "
                 + $"differed after copying ({expected.Count} expected, {found.Count} read back)");
 
-        Task<ContentSum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
+        Task<ContentChecksum> SumAsync(string of, string activity, Func<FoundDocument[], Task<FoundDocument[]>> take) =>
             _content.SumAsync(of, [shard], activity, allowsRounding, take, cancellation);
 
         Task<FoundDocument[]> NotePresent(FoundDocument[] page)
@@ -122,7 +122,7 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
         catch (ElasticsearchException e)
             when (e.Status is HttpStatusCode.BadRequest or HttpStatusCode.RequestEntityTooLarge)
         {
-            throw new UnfaithfulCopyException(
+            throw new LossyCopyException(
                 "Quorum rebuilds a lost shard by copying its documents from the snapshot, "
                 + $"but the current index refuses documents from that snapshot ({e.Type})");
         }
@@ -133,4 +133,4 @@ internal sealed class VerifiedCopy(RepairSite site, DamagedIndex index, IndexDef
 /// Thrown when the repair of a red index cannot copy documents exactly from the snapshot. Either Elasticsearch rejected a document, or the
 /// documents differed when they were read back.
 /// </summary>
-internal sealed class UnfaithfulCopyException(string why) : StageException(why, Advice.Docs("restore"));
+internal sealed class LossyCopyException(string why) : StageException(why, Advice.Docs("restore"));

@@ -104,8 +104,8 @@ internal sealed class IndexRestore(
 
     private void WarnOfNonMembers(RestorePlan plan, List<RestoredIndex> leftOut)
     {
-        var restored = plan.Indices.Select(index => IndexForms.FirstName(index.Name)).ToHashSet();
-        foreach (var index in leftOut.Where(index => !restored.Contains(IndexForms.FirstName(index.Name))))
+        var restored = plan.Indices.Select(index => IndexNameVariants.FirstName(index.Name)).ToHashSet();
+        foreach (var index in leftOut.Where(index => !restored.Contains(IndexNameVariants.FirstName(index.Name))))
             warn($"{index.Name} was not restored, because it was not a part of the data stream {index.Stream}; "
                 + "if you need it, give its name to --restore-indices");
     }

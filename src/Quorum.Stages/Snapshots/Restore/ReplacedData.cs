@@ -47,7 +47,7 @@ internal sealed record ReplacedData(IReadOnlyList<string> Indices, IReadOnlyList
         };
         return (new(indices, streams), afterwards);
 
-        bool IsMeantByAnyName(string index) => IsMeant(index) || IsMeant(IndexForms.FirstName(site.Indices[index]));
+        bool IsMeantByAnyName(string index) => IsMeant(index) || IsMeant(IndexNameVariants.FirstName(site.Indices[index]));
 
         bool IsMeant(string name) =>
             RestoreSelection.IsUserData(name) && request.Indices.Any(pattern => RestoreSelection.Matches(pattern, name));

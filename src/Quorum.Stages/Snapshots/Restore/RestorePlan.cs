@@ -25,7 +25,7 @@ public sealed class RestorePlan
         _liveForms = site.FormsByFirstName();
 
         var selected = RestoreSelection.Indices(snapshot, request).Where(index => !IsClustersOwn(index)).ToList();
-        var begun = selected.Where(IsRestored).Select(index => IndexForms.FirstName(index.Name)).ToHashSet();
+        var begun = selected.Where(IsRestored).Select(index => IndexNameVariants.FirstName(index.Name)).ToHashSet();
         Indices = [.. selected.Where(index => !IsRestoredInAnotherForm(index, begun))];
         Pending = [.. Indices.Where(index => !IsRestored(index))];
         Features = request.IsWholeCluster
@@ -118,7 +118,7 @@ public sealed class RestorePlan
 
     private List<string> Unfinished()
     {
-        var forms = IndexForms.In(Snapshot);
+        var forms = IndexNameVariants.In(Snapshot);
         var restored = Indices.Select(index => index.Name).ToHashSet();
         return [.. Snapshot.Indices.Except(restored).Where(index => forms.SourceOf(index) is { } source && restored.Contains(source))];
     }
@@ -177,10 +177,10 @@ public sealed class RestorePlan
     {
         if (!_resumes || _site.Indices.ContainsKey(index.As)) return false;
 
-        return LiveFormsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexForms.FirstName(index.Name)));
+        return LiveFormsOf(index).Any() || (index.Stream is not null && begun.Contains(IndexNameVariants.FirstName(index.Name)));
     }
 
-    private IEnumerable<string> LiveFormsOf(RestoredIndex index) => _liveForms[IndexForms.FirstName(index.As)];
+    private IEnumerable<string> LiveFormsOf(RestoredIndex index) => _liveForms[IndexNameVariants.FirstName(index.As)];
 
     private bool IsRestored(RestoredIndex index) =>
         _resumes && PredatesSnapshot(index.As) && !_site.Lost.ContainsKey(index.As);
@@ -231,7 +231,7 @@ public sealed class RestorePlan
 
         foreach (var absent in Absent(Snapshot, Request)) yield return new(absent, chooseAnother);
 
-        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexForms.FirstName)).Concat(Snapshot.DataStreams);
+        var saved = Snapshot.Indices.Concat(Snapshot.Indices.Select(IndexNameVariants.FirstName)).Concat(Snapshot.DataStreams);
         foreach (var alias in Request.Indices.Where(_site.Aliases.ContainsKey).Except(saved))
             yield return new($"{alias} is an alias of {Listed(_site.Aliases[alias])}", "specify the indices, not their alias");
     }

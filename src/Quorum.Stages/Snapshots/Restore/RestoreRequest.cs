@@ -62,7 +62,7 @@ public sealed partial record RestoreRequest(
         var featureNames = features?.Split('+') ?? [];
         var request = new RestoreRequest(snapshot, indexNames, featureNames, prefix ?? "", from)
         {
-            Before = before is null ? null : PastedTime.Parse(before),
+            Before = before is null ? null : TimeParser.Parse(before),
             Replaces = replaces,
         };
 
@@ -83,8 +83,8 @@ public sealed partial record RestoreRequest(
         Expect(Name(), "RestoreIndices", indexNames, "lower-case names of indices or data streams, e.g. books+logs-*");
         Expect(Word(), "RestoreFeatures", featureNames, $"names of features, e.g. kibana+{Security}+{GlobalState}");
         Expect(Word(), "RestorePrefix", [prefix], "up to 64 lower-case letters, digits, - and _, e.g. restored-");
-        if (from is not null && SourcePlace.Parse(from) is null)
-            problems.Add(new("RestoreFrom", from, $"expected {SourcePlace.Expected}"));
+        if (from is not null && SnapshotLocation.Parse(from) is null)
+            problems.Add(new("RestoreFrom", from, $"expected {SnapshotLocation.Expected}"));
 
         if (request.Prefix.StartsWith("quorum-", StringComparison.Ordinal))
             RefusePrefix("must not begin with quorum-: Quorum treats such indices as its own and may delete them");

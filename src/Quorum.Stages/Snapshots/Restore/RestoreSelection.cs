@@ -77,7 +77,7 @@ public static partial class RestoreSelection
     {
         // A request may have thousands of names, so find all that exist in the snapshot in a single pass.
         var selected = Select(snapshot, Patterns(request), "").Select(NameOf).ToList();
-        var found = selected.Concat(selected.Select(IndexForms.In(snapshot).KnownAs));
+        var found = selected.Concat(selected.Select(IndexNameVariants.In(snapshot).KnownAs));
         foreach (var pattern in Patterns(request).Except(found).Where(pattern => !Select(snapshot, [pattern], "").Any()))
         {
             var present = Select(snapshot, ["*"], "").Select(NameOf);
@@ -154,7 +154,7 @@ public static partial class RestoreSelection
     {
         var systemIndices = snapshot.FeatureStates.SelectMany(feature => feature.Indices);
         var names = patterns.ToHashSet();
-        var forms = IndexForms.In(snapshot);
+        var forms = IndexNameVariants.In(snapshot);
         var wildcards = Array.FindAll(patterns, pattern => pattern.AsSpan().ContainsAny('*', '?'));
         foreach (var index in snapshot.Indices.Except(systemIndices).Order(StringComparer.Ordinal))
         {

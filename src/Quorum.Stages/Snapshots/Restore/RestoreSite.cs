@@ -65,7 +65,7 @@ public sealed record RestoreSite(
 
     /// <summary>Returns the indices that ILM may have renamed or may rename, by the names with which they were created.</summary>
     internal ILookup<string, string> FormsByFirstName() =>
-        Indices.Values.Where(IndexForms.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexForms.FirstName);
+        Indices.Values.Where(IndexNameVariants.MayBeOfIlm).Select(index => index.Name).ToLookup(IndexNameVariants.FirstName);
 
     /// <summary>
     /// Returns the allocation filters that must be dropped so that the index can be allocated. Normally these are the filters that match no

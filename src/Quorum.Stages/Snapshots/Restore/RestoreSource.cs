@@ -30,8 +30,8 @@ public sealed partial class RestoreSource
     /// <param name="option">The option that specified the source, for use in advice.</param>
     internal RestoreSource(string from, QuorumSettings settings, string option)
     {
-        var place = SourcePlace.Parse(from)
-            ?? throw new StageException($"{from} is not a valid snapshot location.", $"specify {SourcePlace.Expected}");
+        var place = SnapshotLocation.Parse(from)
+            ?? throw new StageException($"{from} is not a valid snapshot location.", $"specify {SnapshotLocation.Expected}");
         var path = $"{place.Name}/{place.Folder}";
         var name = NameOf(from);
         Key = KeyOf(from);
@@ -69,14 +69,14 @@ public sealed partial class RestoreSource
     /// <summary>Returns a short hash that identifies a snapshot location, such as the bucket and folder in <c>--restore-from</c>.</summary>
     internal static string KeyOf(string from)
     {
-        var place = SourcePlace.Parse(from)!;
+        var place = SnapshotLocation.Parse(from)!;
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{place.Name}/{place.Folder}")))[..12];
     }
 
     /// <summary>Returns the repository name for a source. A folder path is hashed, because the name cannot contain a slash.</summary>
     internal static string NameOf(string from)
     {
-        var place = SourcePlace.Parse(from)!;
+        var place = SnapshotLocation.Parse(from)!;
         return IsInFolder(place) ? $"quorum-from-{place.Name}-{KeyOf(from)}" : $"quorum-from-{place.Name ?? place.Folder}";
     }
 
@@ -111,7 +111,7 @@ public sealed partial class RestoreSource
     private static RepositoryGoal ReadOnlyFolder(string name, string location) =>
         new(name, "fs", new Dictionary<string, string?> { ["readonly"] = "true", ["location"] = location });
 
-    private static bool IsInFolder(SourcePlace place) => place is { Name: not null, Folder: not "" };
+    private static bool IsInFolder(SnapshotLocation place) => place is { Name: not null, Folder: not "" };
 
     private static void CopyFolder(string from, string to)
     {
@@ -125,7 +125,7 @@ public sealed partial class RestoreSource
         }
     }
 
-    private static Dictionary<string, string?> InBucket(SourcePlace place, QuorumSettings settings)
+    private static Dictionary<string, string?> InBucket(SnapshotLocation place, QuorumSettings settings)
     {
         var own = settings.Infra.SnapshotBucket;
         var isOwn = place.Folder != "" && (place.Name ?? own) == own;
@@ -137,7 +137,7 @@ public sealed partial class RestoreSource
         return isOwn || region == "" ? values : values.Concat(RepositoryGoal.InRegion(region)).ToDictionary();
     }
 
-    private static string BucketOf(SourcePlace place, QuorumSettings settings)
+    private static string BucketOf(SnapshotLocation place, QuorumSettings settings)
     {
         var readable = settings.Infra.RestoreFrom;
         if (settings.Infra.Snapshots.Bucket is { } backups) readable = [.. readable, $"{backups.Name}/{settings.ClusterName}"];

@@ -24,7 +24,7 @@ internal sealed class Retagging(AwsClients aws, QuorumSettings settings, Cancell
     private async Task<int> TagServicesAsync()
     {
         var services = await new EcsClusterReader(aws.Ecs, settings.EcsClusterName).ServicesAsync(cancellation);
-        var arns = services.Where(service => ForeignThings.IsOurs(service, settings.ClusterName))
+        var arns = services.Where(service => ForeignResources.IsOurs(service, settings.ClusterName))
             .SelectMany(service => new[] { service.ServiceArn, service.TaskDefinition })
             .ToList();
         foreach (var arn in arns) await aws.Ecs.TagResourceAsync(new() { ResourceArn = arn, Tags = _tags.ForEcs }, cancellation);

@@ -6,15 +6,15 @@ namespace Quorum.Stack.Finding;
 /// <summary>The result of searching the account for a resource that may or may not have been created.</summary>
 /// <param name="Ids">The ids of the matches, in the format of <c>pulumi import</c>.</param>
 /// <param name="Doubt">The reason why the resource must not be adopted, if any.</param>
-internal sealed record Found(IReadOnlyList<string> Ids, string? Doubt = null)
+internal sealed record LookupResult(IReadOnlyList<string> Ids, string? Doubt = null)
 {
-    public static Found Unknown { get; } = new([], "Quorum cannot look it up");
+    public static LookupResult Unknown { get; } = new([], "Quorum cannot look it up");
 
     /// <summary>True if the resource's inputs, such as its name, determine its id. AWS can then have at most one such resource.</summary>
     public bool IsAName { get; init; }
 }
 
-internal delegate Task<Found> Finder(Lookup lookup, GraphResource resource);
+internal delegate Task<LookupResult> Finder(Lookup lookup, GraphResource resource);
 
 /// <summary>Defines, for each resource type, how to find an existing resource from its inputs.</summary>
 internal static class Finders
@@ -81,7 +81,7 @@ internal static class Finders
 
         // Always report a subscription as not found, because SNS lists no id until it is confirmed. This is safe: subscribing the same
         // address again creates no duplicate.
-        ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new Found([])),
+        ["aws:sns/topicSubscription:TopicSubscription"] = (_, _) => Task.FromResult(new LookupResult([])),
     };
 
     private static Finder Named(string pattern) => (lookup, resource) => Task.FromResult(lookup.Named(pattern, resource));

@@ -21,19 +21,19 @@ internal sealed class Lookup(
     private static readonly string[] DeletedStates = ["deleting", "deleted", "failed"];
 
     /// <summary>Searches the account for a resource. Throws the same exceptions as <see cref="AwsFailures.Classify"/>.</summary>
-    public async Task<Found> FindAsync(GraphResource resource)
+    public async Task<LookupResult> FindAsync(GraphResource resource)
     {
         var isHere = (resource.Text("region") ?? region) == region;
-        if (!isHere || !Finders.ByType.TryGetValue(resource.Type, out var finder)) return Found.Unknown;
+        if (!isHere || !Finders.ByType.TryGetValue(resource.Type, out var finder)) return LookupResult.Unknown;
 
         return await AwsFailures.Classify(resource.Name, () => finder(this, resource), cancellation);
     }
 
     /// <param name="pattern">A template for the id, with input names in braces.</param>
-    public Found Named(string pattern, GraphResource resource)
+    public LookupResult Named(string pattern, GraphResource resource)
     {
         var parts = pattern.Split('{', '}').Select((part, place) => int.IsOddInteger(place) ? ValueOf(part) : part).ToList();
-        return parts.Contains(null) ? Found.Unknown : new([string.Concat(parts)]) { IsAName = true };
+        return parts.Contains(null) ? LookupResult.Unknown : new([string.Concat(parts)]) { IsAName = true };
 
         string? ValueOf(string name) => name switch
         {
@@ -45,10 +45,10 @@ internal sealed class Lookup(
         };
     }
 
-    public async Task<Found> TaggedAsync(string call, string id, GraphResource resource)
+    public async Task<LookupResult> TaggedAsync(string call, string id, GraphResource resource)
     {
         var (name, cluster) = (resource.Text("tags", "Name"), resource.Text("tags", TaggedInstances.ClusterTag));
-        if (name is null || cluster is null) return Found.Unknown;
+        if (name is null || cluster is null) return LookupResult.Unknown;
 
         // Also filter by the slot tag, because a volume that has been replaced keeps its Name tag.
         List<(string, string)> filters = [("tag:Name", name), ($"tag:{TaggedInstances.ClusterTag}", cluster)];
@@ -70,10 +70,10 @@ internal sealed class Lookup(
         bool Differs(XElement item, string field) => Text(item, field) is { } found && (resource.Text(field) ?? found) != found;
     }
 
-    public async Task<Found> AssociationAsync(GraphResource association)
+    public async Task<LookupResult> AssociationAsync(GraphResource association)
     {
         var (subnet, table) = (association.Text("subnetId"), association.Text("routeTableId"));
-        if (subnet is null || table is null) return Found.Unknown;
+        if (subnet is null || table is null) return LookupResult.Unknown;
 
         var tables = await Ec2Async("DescribeRouteTables", ("route-table-id", table));
         var all = tables.SelectMany(each => Find(each, "associationSet")?.Elements() ?? []);
@@ -82,7 +82,7 @@ internal sealed class Lookup(
         return new(all.Any(each => Text(each, "subnetId") == subnet) ? [$"{subnet}/{table}"] : []) { IsAName = true };
     }
 
-    public async Task<Found> RuleAsync(GraphResource rule, bool isEgress)
+    public async Task<LookupResult> RuleAsync(GraphResource rule, bool isEgress)
     {
         var all = await Ec2Async("DescribeSecurityGroupRules", ("group-id", rule.Text("securityGroupId") ?? ""));
         string[] texts = ["ipProtocol", "cidrIpv4", "cidrIpv6", "prefixListId"];
@@ -98,11 +98,11 @@ internal sealed class Lookup(
     }
 
     /// <param name="kind">The resource type as the Elastic Load Balancing API spells it, such as "TargetGroup".</param>
-    public async Task<Found> BalancingAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
+    public async Task<LookupResult> BalancingAsync(string kind, GraphResource resource) => resource.Text("name") is { } name
         ? IdsOf(await BalancingAsync(kind, "Names.member.1", name), $"{kind}Arn")
-        : Found.Unknown;
+        : LookupResult.Unknown;
 
-    public async Task<Found> ListenerAsync(GraphResource listener)
+    public async Task<LookupResult> ListenerAsync(GraphResource listener)
     {
         var all = await BalancingAsync("Listener", "LoadBalancerArn", listener.Text("loadBalancerArn") ?? "");
         return IdsOf(all.Where(each => Text(each, "Port") == $"{listener.Number("port")}"), "ListenerArn");
@@ -112,9 +112,9 @@ internal sealed class Lookup(
     /// Finds a private hosted zone by its name, which is unique within a VPC. The owner is identified by the zone's comment instead of its
     /// tags, because an interrupted update may have created the zone without tagging it.
     /// </summary>
-    public async Task<Found> ZoneAsync(GraphResource zone)
+    public async Task<LookupResult> ZoneAsync(GraphResource zone)
     {
-        if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return Found.Unknown;
+        if (zone.Input("vpcs") is not { ValueKind: JsonValueKind.Array } vpcs || vpcs.GetArrayLength() == 0) return LookupResult.Unknown;
 
         using var http = clientOf("route53");
         var path = $"2013-04-01/hostedzonesbyvpc?vpcid={Uri.EscapeDataString($"{vpcs[0].GetProperty("vpcId")}")}&vpcregion={region}";
@@ -138,10 +138,10 @@ internal sealed class Lookup(
     /// Finds a KMS key by its description. Returns "unknown" unless the description ends with the cluster's name, because a more general
     /// description could match somebody else's key.
     /// </summary>
-    public async Task<Found> KeyAsync(GraphResource key)
+    public async Task<LookupResult> KeyAsync(GraphResource key)
     {
         var description = key.Text("description") ?? "";
-        if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return Found.Unknown;
+        if (key.Text("tags", TaggedInstances.ClusterTag) != description.Split(' ')[^1]) return LookupResult.Unknown;
 
         var ids = new List<string>();
         string? marker = null;
@@ -212,5 +212,6 @@ internal sealed class Lookup(
     private static bool IsDeleted(XElement item) =>
         DeletedStates.Contains(Text(item, "state") ?? Text(item, "status") ?? Text(item, "serviceState"), StringComparer.OrdinalIgnoreCase);
 
-    private static Found IdsOf(IEnumerable<XElement> items, string id) => new([.. items.Select(item => Text(item, id)).OfType<string>()]);
+    private static LookupResult IdsOf(IEnumerable<XElement> items, string id) =>
+        new([.. items.Select(item => Text(item, id)).OfType<string>()]);
 }

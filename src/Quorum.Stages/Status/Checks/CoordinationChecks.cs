@@ -33,7 +33,7 @@ internal static class CoordinationChecks
         new("no-voting-exclusions",
             DeployClearsIt,
             (seen, _) => seen.Coordination.Judge(voting => Of(
-                [.. Marks.Ours(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
+                [.. RemovalMarks.Ours(voting.Exclusions).Select(node => $"{node} is excluded from voting")],
                 NoneOfOurs("no exclusions", voting.Exclusions)))),
         new("no-shutdown-records",
             DeployClearsIt,
@@ -67,7 +67,7 @@ internal static class CoordinationChecks
     private static Finding LeftoverSettings(ClusterSettings settings)
     {
         const string exclude = ElasticsearchClient.ExcludedNames;
-        var drained = string.Join(',', Marks.Ours((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
+        var drained = string.Join(',', RemovalMarks.Ours((settings.Given(exclude) ?? "").Split(',', StringSplitOptions.TrimEntries)));
         List<string> left = [];
         if (settings.Persistent.GetValueOrDefault(Enable) == "primaries") left.Add($"persistent {Enable} = primaries");
         if (drained.Length > 0) left.Add($"{exclude} = {drained}");
@@ -81,7 +81,7 @@ internal static class CoordinationChecks
 
     private static bool IsOurs(ShutdownRecord record) =>
         new Rollout.ShutdownRecord(record.NodeId, Rollout.ClusterSnapshot.Foreign, record.Type, record.Reason) is var seen
-        && (seen.IsOurs || Marks.IsOurs(seen));
+        && (seen.IsOurs || RemovalMarks.IsOurs(seen));
 
     private static string Marked(ShutdownRecord record, SmokeObservation seen) =>
         $"{NameOf(record.NodeId, seen.Nodes.Value)} is marked {record.Type} ({record.Reason})";

@@ -21,7 +21,7 @@ public sealed class UnresolvedNameTests
     {
         var handler = DirectAccess.Create((_, _) => throw new SocketException((int)error), null, null, new(), connectsAnew: false);
         using var http = new HttpMessageInvoker(handler);
-        var client = new ElasticsearchClient(http, [Node], Patient.Client with { Rounds = 1 }, new ManualClock());
+        var client = new ElasticsearchClient(http, [Node], LongTimeouts.Client with { Rounds = 1 }, new ManualClock());
 
         var failure = await Assert.ThrowsAsync<ElasticsearchException>(() => client.RootAsync(default));
 

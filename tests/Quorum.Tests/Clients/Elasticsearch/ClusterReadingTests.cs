@@ -147,7 +147,7 @@ public sealed class ClusterReadingTests : IDisposable
         var read = await ReadAsync();
         var seen = Make.Calm(Goal, cluster: cluster => cluster with { Shards = read.Shards, InFlightFetches = read.InFlightFetches });
 
-        Assert.Equal(isLost, HopelessWait.InsteadOf(new("green", "", ""), new(seen, Goal, Policy.Default))?.Name == "shard-lost");
+        Assert.Equal(isLost, StuckClusterCheck.InsteadOf(new("green", "", ""), new(seen, Goal, Policy.Default))?.Name == "shard-lost");
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class CopyDiagnosisTests
         var explanation = new { can_allocate = "no", node_allocation_decisions = decisions };
         using var node = new ScriptedNode(200, JsonSerializer.Serialize(explanation));
         using var http = new HttpClient();
-        var client = new ElasticsearchClient(http, [node.Address], Patient.Client);
+        var client = new ElasticsearchClient(http, [node.Address], LongTimeouts.Client);
 
         var diagnosis = await client.DiagnoseAsync(new("a", 0, false, ShardState.Unassigned, null, null), default);
 

@@ -20,7 +20,7 @@ public sealed class DeprecatedRequestTests : IDisposable
     {
         using var node = new ScriptedNode(200, "{}");
 
-        await new ElasticsearchClient(_http, [node.Address], Patient.Client).LocalViewAsync(default);
+        await new ElasticsearchClient(_http, [node.Address], LongTimeouts.Client).LocalViewAsync(default);
 
         var request = Assert.Single(node.Requests);
         Assert.Contains("local=true", request.Path);
@@ -37,7 +37,7 @@ public sealed class DeprecatedRequestTests : IDisposable
             _ => new Reply(400, """{"error":"this request accesses system indices"}"""),
         });
 
-        var indices = await new ElasticsearchClient(_http, [node.Address], Patient.Client).IndexSettingsAsync(default);
+        var indices = await new ElasticsearchClient(_http, [node.Address], LongTimeouts.Client).IndexSettingsAsync(default);
 
         Assert.Equal([".security-7 2", "books 1"], indices.Select(index => $"{index.Name} {index["index.number_of_replicas"]}"));
     }

@@ -88,7 +88,7 @@ public sealed class PartialNodeListTests
     }
 
     private static ElasticsearchClient ClientOf(
-        HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], Patient.Client);
+        HttpMessageInvoker http) => new(http, [new Uri("http://es-a1.invalid:9200")], LongTimeouts.Client);
 
     private static StubHandler Canned(Func<string, (int Status, string Body)> answer) => new(request =>
     {

@@ -15,7 +15,7 @@ public sealed class RerouteTests
     public async Task Reroute_OnAVersion_HasTheMetricOnlyOnVersion8(string version, bool hasMetric)
     {
         _version = version;
-        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], Patient.Client);
+        var client = new ElasticsearchClient(new(new StubHandler(Respond)), [new("http://127.0.0.1:1")], LongTimeouts.Client);
 
         await client.RetryFailedCopiesAsync(default);
 

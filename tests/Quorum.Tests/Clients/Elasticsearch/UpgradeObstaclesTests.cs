@@ -100,7 +100,8 @@ public sealed class UpgradeObstaclesTests
             "/_migration/system_features" => features,
             _ => throw new ArgumentException(path),
         }));
-        return await UpgradeObstacles.ReadAsync(new ElasticsearchClient(http, [new("http://es-a1:9200")], Patient.Client), major, default);
+        return await UpgradeObstacles.ReadAsync(
+            new ElasticsearchClient(http, [new("http://es-a1:9200")], LongTimeouts.Client), major, default);
     }
 
     /// <summary>Null: the call is not known.</summary>

@@ -1,6 +1,6 @@
 using Quorum.Foundation;
 using Quorum.Rollout;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays.Guards;
 

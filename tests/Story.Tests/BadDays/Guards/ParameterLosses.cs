@@ -4,7 +4,7 @@ using Quorum.Elasticsearch;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.BadDays.Guards;
 
@@ -47,7 +47,7 @@ internal static partial class ParameterLosses
             {
                 await RunAsync(lab, name, before);
             }
-            catch (Exception failure) when (failure is PromiseBrokenException or StageException)
+            catch (Exception failure) when (failure is GuaranteeViolatedException or StageException)
             {
                 // One failure must not hide the next.
                 broken.Add($"{name}: {failure.Message}");
@@ -93,7 +93,7 @@ internal static partial class ParameterLosses
     private static async Task RunAsync(Lab lab, string name, SortedDictionary<string, string> before)
     {
         await DeleteAsync(lab, name);
-        var followed = await new Follower(lab, FromStatus).FollowAsync();
+        var followed = await new SimulatedOperator(lab, FromStatus).FollowAsync();
         var when = $"after {string.Join(" → ", followed)}";
         await RequireHealthyAsync(lab, when);
 
@@ -118,7 +118,7 @@ internal static partial class ParameterLosses
         await DeleteAsync(lab, trusted);
 
         var day = FromStatus with { ByHand = [("copy the matching file (ca.crt", _ => PutBackAsync(lab, trusted, values[trusted]))] };
-        await new Follower(lab, day).FollowAsync();
+        await new SimulatedOperator(lab, day).FollowAsync();
         Require(!(await ValuesAsync(lab)).ContainsKey(ca), "another CA was invented");
     }
 
@@ -153,7 +153,7 @@ internal static partial class ParameterLosses
             }
             catch (ElasticsearchException refusal)
             {
-                throw new PromiseBrokenException($"{when}, {login.User} is refused: {refusal.Message}");
+                throw new GuaranteeViolatedException($"{when}, {login.User} is refused: {refusal.Message}");
             }
         }
     }

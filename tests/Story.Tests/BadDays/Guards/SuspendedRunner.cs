@@ -2,7 +2,7 @@ using Amazon.ECS.Model;
 using Amazon.Runtime;
 using Quorum.Foundation;
 using Quorum.Pipeline;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 using Task = System.Threading.Tasks.Task;
 
 namespace Quorum.Stories.BadDays.Guards;
@@ -24,7 +24,7 @@ internal sealed class SuspendedRunner : IClock
     {
         lab.Configure("indices.recovery.max_bytes_per_sec: 73mb");
         var sleeper = new SuspendedRunner();
-        var sleepy = new RunWatch { Clock = sleeper, BeforeRoll = context => OnUpdate(context, sleeper.FallAsleep) };
+        var sleepy = new RunHooks { Clock = sleeper, BeforeRoll = context => OnUpdate(context, sleeper.FallAsleep) };
         var first = Task.Run(() => lab.RunAsync(["Deploy"], sleepy));
         await Task.WhenAny(first, sleeper._asleepBefore.Task);
         Require(!first.IsCompleted, "the first run stopped no slot");

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Quorum.Models.Kernel;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Histories.Incidents;
 
@@ -12,7 +12,7 @@ internal sealed class IncidentCase(Lab lab, SeededRandom chance)
 {
     private const string Possibly = "possibly applied: ", NotApplied = "not applied: ";
 
-    private readonly Crew _crew = new(lab);
+    private readonly SimulatedTeam _crew = new(lab);
     private readonly Dictionary<string, Dictionary<Aspect, string>> _declaredByCommit = [];
 
     /// <summary>The aspects whose last change History has not confirmed.</summary>

@@ -18,7 +18,7 @@ public sealed class IncidentPropertyTests
 
     private static async Task RunAsync(int number, int incidents)
     {
-        await using var lab = await Lab.OpenAsync(Crew.Start);
+        await using var lab = await Lab.OpenAsync(SimulatedTeam.Start);
         var generated = new IncidentCase(lab, new SeededRandom(SampleSeed.Value).Fork($"incidents {number}"));
 
         var failure = await Record.ExceptionAsync(() => generated.RunAsync(incidents));

@@ -5,10 +5,10 @@ public abstract class IncidentScenario : LabScenario
 {
     internal const string Confirm = $"--confirm {Lab.ClusterName}";
 
-    /// <summary>The cluster of <see cref="Crew.Start"/> after deployment 4, which has set the recovery speed to 70mb.</summary>
-    internal static readonly Shape Changed = Crew.Start.Then("with a changed setting", async lab =>
+    /// <summary>The cluster of <see cref="SimulatedTeam.Start"/> after deployment 4, which has set the recovery speed to 70mb.</summary>
+    internal static readonly Shape Changed = SimulatedTeam.Start.Then("with a changed setting", async lab =>
     {
-        await new Crew(lab).PushAsync(() => lab.ConfigureRecovery("70mb"));
+        await new SimulatedTeam(lab).PushAsync(() => lab.ConfigureRecovery("70mb"));
         Assert.True((await lab.RunInJobAsync("Deploy")).Succeeded);
     });
 
@@ -16,7 +16,7 @@ public abstract class IncidentScenario : LabScenario
 
     internal override Shape Shape => Changed;
 
-    internal Crew Crew => new(Lab);
+    internal SimulatedTeam Crew => new(Lab);
 
     internal void LengthenTheQueue() => Lab.Configure($"{Aspect.Queue}: 20000");
 

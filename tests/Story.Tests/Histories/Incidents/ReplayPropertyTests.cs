@@ -19,11 +19,11 @@ public sealed class ReplayPropertyTests
         {
             // The nodes stay unchanged for longer than the list of the last 20 deployments reaches back.
             var mayRoll = number % 50 < 20;
-            var entry = new HistoryEntry(number) { Steps = [AnyStep(Replay.Of(complete), $"{number}", mayRoll)] };
+            var entry = new HistoryEntry(number) { Steps = [AnyStep(HistoryReplay.Of(complete), $"{number}", mayRoll)] };
             complete.Add(entry);
             history = Stored((history with { Entries = [.. history.Entries, entry] }).Pruned());
 
-            Assert.Equal(HistoryStore.TextOf(Replay.Of(complete)), HistoryStore.TextOf(Replay.Of(history.Entries)));
+            Assert.Equal(HistoryStore.TextOf(HistoryReplay.Of(complete)), HistoryStore.TextOf(HistoryReplay.Of(history.Entries)));
             Assert.InRange(history.Entries.Count, Math.Min(number, DeploymentHistory.MostEntries), 3 * DeploymentHistory.MostEntries);
         }
     }

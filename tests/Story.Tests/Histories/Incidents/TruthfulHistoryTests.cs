@@ -54,7 +54,7 @@ public sealed class TruthfulHistoryTests : IncidentScenario
     {
         await Lab.SendAsync("PUT", $"/{Lab.Books}/_settings", """{"index.lifecycle.name":"shop"}""");
 
-        await DeployAsync(() => File.Delete(Lab.At(Crew.Policy)));
+        await DeployAsync(() => File.Delete(Lab.At(SimulatedTeam.Policy)));
 
         Assert.Matches(@"not applied: .*policy shop \(removed\)", await OutputOfAsync("History"));
     }

@@ -12,7 +12,7 @@ using Quorum.Roll;
 namespace Quorum.Stories.Interruptions.Ends;
 
 /// <summary>Collects the final state in AWS: SSM parameters, resources, ECS services and task definition revisions.</summary>
-internal sealed partial class AwsFacts(Lab lab, Origin origin, Facts facts)
+internal sealed partial class AwsFacts(Lab lab, InitialState origin, Facts facts)
 {
     /// <summary>A record that contains an empty list is treated as absent.</summary>
     private const string EmptyList = "[]";

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Stories.Interruptions.Ends;
 
 /// <summary>Collects the final state in Elasticsearch: nodes, users, definitions, settings, indices and documents.</summary>
-internal sealed class ClusterFacts(Nodes nodes, Origin origin, Facts facts)
+internal sealed class ClusterFacts(Nodes nodes, InitialState origin, Facts facts)
 {
     /// <summary>The APIs to query. Each top-level field of a response is compared separately.</summary>
     private static readonly string[] Listings =

@@ -10,10 +10,10 @@ internal sealed class Facts
 
     private readonly Dictionary<string, string> _values = [];
 
-    public static async Task<Facts> ReadAsync(Lab lab, Origin origin)
+    public static async Task<Facts> ReadAsync(Lab lab, InitialState origin)
     {
         var facts = new Facts();
-        var parameters = Origin.ParametersOf(lab);
+        var parameters = InitialState.ParametersOf(lab);
         using var nodes = new Nodes(lab, parameters);
 
         await new AwsFacts(lab, origin, facts).AddAsync(parameters);
@@ -27,7 +27,7 @@ internal sealed class Facts
         catch (HttpRequestException unanswered)
         {
             var printed = lab.Printed;
-            throw new PromiseBrokenException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
+            throw new GuaranteeViolatedException($"the cluster is unreadable: {unanswered.Message}\n\n{printed}");
         }
         return facts;
     }

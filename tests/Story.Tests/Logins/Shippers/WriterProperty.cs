@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Quorum.Testing.Machine;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Logins.Shippers;
 

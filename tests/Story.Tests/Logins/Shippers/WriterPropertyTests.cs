@@ -79,7 +79,7 @@ public sealed class WriterPropertyTests
 
         var law = WriterProperty.RequireAsync(lab, $"RestoreData --restore-indices {deleted}", obeysThePlan: obeysThePlan);
 
-        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<PromiseBrokenException>(() => law)).Message);
+        if (drops) Assert.Contains("dropped after 400", (await Assert.ThrowsAsync<GuaranteeViolatedException>(() => law)).Message);
         else Assert.NotEmpty(await law);
     }
 
@@ -106,7 +106,7 @@ public sealed class WriterPropertyTests
         await logs.LoseAShardOfAsync("events");
 
         var broken =
-            await Assert.ThrowsAsync<PromiseBrokenException>(() => WriterProperty.RequireAsync(lab, logs.Restore, obeysThePlan: false));
+            await Assert.ThrowsAsync<GuaranteeViolatedException>(() => WriterProperty.RequireAsync(lab, logs.Restore, obeysThePlan: false));
 
         Assert.Contains("lines for events were dropped", broken.Message);
     }

@@ -1,6 +1,6 @@
 using Quorum.Stories.Moving;
 using Quorum.Stories.Real.Seeds;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Moving;
 

@@ -75,7 +75,7 @@ internal sealed class OldNode : OldSide, IAsyncDisposable
         catch (HttpRequestException)
         {
             var container = await _engine.Containers.InspectContainerAsync(_container!);
-            PromiseBrokenException.Require(container.State is { Running: true }, "the old node has ended");
+            GuaranteeViolatedException.Require(container.State is { Running: true }, "the old node has ended");
             return false;
         }
     }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Quorum.Roll;
 using Quorum.Stories.Real.Seeds;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Moving;
 

@@ -104,7 +104,7 @@ internal sealed class MetricsEndToEnd(Lab lab) : IDisposable
     /// <returns>Null if Prometheus is still starting, or if no series matches the query.</returns>
     private async Task<double?> QueryAsync(string query)
     {
-        if (_processes.Exists(process => process.HasExited)) throw new PromiseBrokenException($"a program has ended: {Log}");
+        if (_processes.Exists(process => process.HasExited)) throw new GuaranteeViolatedException($"a program has ended: {Log}");
         try
         {
             var answer = await _prometheus.GetFromJsonAsync<JsonObject>($"/api/v1/query?query={Uri.EscapeDataString(query)}");

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 using Quorum.Access;
 using Quorum.Stories.Logins;
 using Quorum.Stories.Logins.Shippers;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Outsiders;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace Quorum.Stories.Real.Parity;
 
-internal enum Likeness
+internal enum ParityVerdict
 {
     Same,
 
@@ -20,9 +20,9 @@ internal enum Likeness
     Different,
 }
 
-internal sealed record Finding(Likeness Likeness, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
+internal sealed record Finding(ParityVerdict Likeness, Login Login, Request Request, NodeResponse Real, NodeResponse Simulated)
 {
-    public bool IsFault => Likeness is not (Likeness.Same or Likeness.RefusedByName);
+    public bool IsFault => Likeness is not (ParityVerdict.Same or ParityVerdict.RefusedByName);
 
     public override string ToString() => $"{Likeness}: {Request} as {Login}: real {Real}; simulated {Simulated}";
 }
@@ -47,7 +47,8 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
     public async Task<Finding> ArrangeAsync(Request request)
     {
         var finding = await SendAsync(superuser, request);
-        PromiseBrokenException.Require(finding.Real.IsSuccess && finding.Simulated.IsSuccess, $"the trial cannot be prepared: {finding}");
+        GuaranteeViolatedException.Require(
+            finding.Real.IsSuccess && finding.Simulated.IsSuccess, $"the trial cannot be prepared: {finding}");
         return finding;
     }
 
@@ -62,22 +63,22 @@ internal sealed class Comparison(RawNodeClient real, RawNodeClient simulated, Lo
         return new(Judge(request, answers[0], answers[1]), login, request, answers[0], answers[1]);
     }
 
-    private static Likeness Judge(Request request, NodeResponse real, NodeResponse simulated)
+    private static ParityVerdict Judge(Request request, NodeResponse real, NodeResponse simulated)
     {
-        if (request.ComparesContent) return HaveSameContent(real, simulated) ? Likeness.Same : Likeness.Different;
-        if (simulated.IsNotModelled) return Likeness.RefusedByName;
-        if (request.FailsInAnyOrder && simulated.Status == 403 && real.Status is 403 or 404) return Likeness.Same;
+        if (request.ComparesContent) return HaveSameContent(real, simulated) ? ParityVerdict.Same : ParityVerdict.Different;
+        if (simulated.IsNotModelled) return ParityVerdict.RefusedByName;
+        if (request.FailsInAnyOrder && simulated.Status == 403 && real.Status is 403 or 404) return ParityVerdict.Same;
 
-        if (simulated.IsSuccess && !real.IsSuccess) return Likeness.Kinder;
-        if (real.IsDenial && !simulated.IsDenial) return Likeness.Kinder;
-        if (simulated.Indices.Except(real.Indices).Any()) return Likeness.Kinder;
+        if (simulated.IsSuccess && !real.IsSuccess) return ParityVerdict.Kinder;
+        if (real.IsDenial && !simulated.IsDenial) return ParityVerdict.Kinder;
+        if (simulated.Indices.Except(real.Indices).Any()) return ParityVerdict.Kinder;
 
         var deniesOrMisses = simulated.IsDenial || simulated.Status == 404;
-        if (simulated.Status != real.Status) return deniesOrMisses ? Likeness.Misleading : Likeness.Different;
-        if (real.Indices.Except(simulated.Indices).Any()) return Likeness.Misleading;
+        if (simulated.Status != real.Status) return deniesOrMisses ? ParityVerdict.Misleading : ParityVerdict.Different;
+        if (real.Indices.Except(simulated.Indices).Any()) return ParityVerdict.Misleading;
 
         var isSameUser = JsonText(real, "username") == JsonText(simulated, "username");
-        return isSameUser && real.MissingRight == simulated.MissingRight ? Likeness.Same : Likeness.Different;
+        return isSameUser && real.MissingRight == simulated.MissingRight ? ParityVerdict.Same : ParityVerdict.Different;
     }
 
     private static bool HaveSameContent(NodeResponse real, NodeResponse simulated) =>

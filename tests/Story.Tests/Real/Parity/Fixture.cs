@@ -76,7 +76,7 @@ internal sealed class Fixture(Comparison both)
     {
         var body = JsonSerializer.Serialize(new { name = Thing, role_descriptors = new { parity = role } });
         var made = await both.CompareAsync(owner, new("PUT", Keys, body));
-        PromiseBrokenException.Require(made.Real.IsSuccess && made.Simulated.IsSuccess, $"no key was made: {made}");
+        GuaranteeViolatedException.Require(made.Real.IsSuccess && made.Simulated.IsSuccess, $"no key was made: {made}");
         return new($"a key of {owner}", $"ApiKey {made.Real.Field("encoded")}", $"ApiKey {made.Simulated.Field("encoded")}");
     }
 

@@ -39,9 +39,11 @@ internal static class ParityRun
 
     public static string Counts(IReadOnlyCollection<Finding> findings)
     {
-        return $"{findings.Count} requests: {Count(Likeness.Same)} answered alike, {Count(Likeness.RefusedByName)} refused by name, "
-            + $"{Count(Likeness.Kinder)} kinder, {Count(Likeness.Misleading)} misleading, {Count(Likeness.Different)} different";
+        return $"{findings.Count} requests: {Count(ParityVerdict.Same)} answered alike, "
+            + $"{Count(ParityVerdict.RefusedByName)} refused by name, "
+            + $"{Count(ParityVerdict.Kinder)} kinder, {Count(ParityVerdict.Misleading)} misleading, "
+            + $"{Count(ParityVerdict.Different)} different";
 
-        int Count(Likeness likeness) => findings.Count(finding => finding.Likeness == likeness);
+        int Count(ParityVerdict likeness) => findings.Count(finding => finding.Likeness == likeness);
     }
 }

@@ -5,7 +5,7 @@ using Quorum.Clients.Access;
 using Quorum.Foundation;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Parity;
 
@@ -32,7 +32,7 @@ internal static class ParityTests
         Assert.SkipUnless(lab.IsReal, "it compares simulated nodes with real ones");
 
         var sameVersion = Shape.Empty.With(("ElasticsearchVersion", lab.Settings.ElasticsearchVersion));
-        await using var beside = await Lab.OpenAsync(sameVersion, Place.Process);
+        await using var beside = await Lab.OpenAsync(sameVersion, LabMode.Process);
         await beside.MustDeployAsync();
 
         using var real = await NodeConnection.OpenAsync(lab);

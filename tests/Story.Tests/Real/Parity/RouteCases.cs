@@ -32,7 +32,7 @@ internal sealed class RouteCases(Comparison both, Fixture fixture)
     private async Task RequireValidSampleAsync(SimulatedRoute route, Login nobody)
     {
         var real = (await SendAsync(route, route.Plain, nobody)).Real;
-        PromiseBrokenException.Require(
+        GuaranteeViolatedException.Require(
             real.Status is not (400 or 405),
             $"the real node answers {route.Plain} with {real}. Give '{route}' a valid request in {nameof(RouteSamples)}.");
     }

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Roles;
 

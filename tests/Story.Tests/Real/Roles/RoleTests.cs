@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Quorum.Logins;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Roles;
 

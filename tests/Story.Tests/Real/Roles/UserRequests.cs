@@ -3,7 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Quorum.Pipeline;
 using Quorum.Secrets;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Roles;
 

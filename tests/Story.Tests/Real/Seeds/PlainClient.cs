@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Seeds;
 

@@ -44,7 +44,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
                 Broken.Add($"property 1: {name} is now in the state {state}");
             if (state == "close") await client.SendAsync("POST", $"/{name}/_open");
 
-            var after = await IndexReading.ReadAsync(client, name);
+            var after = await IndexContents.ReadAsync(client, name);
             Compare($"laws 1 and 4: of {name},", before.Definition, after.Definition);
             for (var shard = 0; shard < before.Shards.Count; shard++) await JudgeShardAsync(name, shard, after);
 
@@ -66,14 +66,14 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
     /// </summary>
     public async Task JudgeRestoredAsync(string deleted)
     {
-        var restored = await IndexReading.ReadAsync(client, deleted);
+        var restored = await IndexContents.ReadAsync(client, deleted);
         for (var shard = 0; shard < restored.Shards.Count; shard++)
             Compare($"property 5: in {deleted}[{shard}],", history.Saved[deleted].Content(shard), restored.Content(shard));
 
         foreach (var (name, before) in history.Before.Where(index => index.Key != deleted))
         {
             var aliases = before.Definition["aliases"]!.AsObject();
-            Compare($"property 4: of {name},", aliases, (await IndexReading.DefinitionAsync(client, name))["aliases"]);
+            Compare($"property 4: of {name},", aliases, (await IndexContents.DefinitionAsync(client, name))["aliases"]);
 
             // A rolled-over index may share the alias for reads, but the alias's write index must stay the same.
             var shared = aliases.Where(alias => restored.Definition["aliases"]![alias.Key] is not null);
@@ -99,7 +99,7 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         return !wasDamaged || !index.EndsWith($"-{earlier.Count + 1:D6}", StringComparison.Ordinal);
     }
 
-    private async Task JudgeShardAsync(string name, int shard, IndexReading after)
+    private async Task JudgeShardAsync(string name, int shard, IndexContents after)
     {
         var label = $"{name}[{shard}]";
         if (!lost.Contains(label))
@@ -135,13 +135,13 @@ internal sealed class RestoreProperties(Lab lab, PlainClient client, SeededHisto
         }
 
         _copies.Add(copy);
-        var beside = await IndexReading.ReadAsync(client, copy);
+        var beside = await IndexContents.ReadAsync(client, copy);
         Compare($"property 6: in {copy}[{shard}],", saved.Content(shard), beside.Content(shard));
     }
 
     private void Compare(string where, JsonNode? wanted, JsonNode? found, bool allowsRounding = false)
     {
-        var difference = IndexReading.Difference(wanted, found, allowsRounding);
+        var difference = IndexContents.Difference(wanted, found, allowsRounding);
         if (difference is not null) Broken.Add($"{where} {difference}");
     }
 

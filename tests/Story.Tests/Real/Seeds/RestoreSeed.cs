@@ -1,5 +1,5 @@
 using Quorum.Stories.BadDays;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Seeds;
 
@@ -44,9 +44,9 @@ internal sealed class RestoreSeed(int seed, Lab lab)
         {
             var version = lab.Settings.ElasticsearchVersion;
             var trials = version == Lab.NextMajor ? $"restore-seed-{seed}+on-9.5" : $"restore-seed-{seed}";
-            throw new PromiseBrokenException(
+            throw new GuaranteeViolatedException(
                 $"seed {seed} on {version}; replay it with ./build.sh TestContainers --trials {trials}\n"
-                    + $"{(broken is PromiseBrokenException ? broken.Message : broken)}\n"
+                    + $"{(broken is GuaranteeViolatedException ? broken.Message : broken)}\n"
                     + string.Join('\n', history.Indices));
         }
         finally

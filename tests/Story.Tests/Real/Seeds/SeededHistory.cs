@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Seeds;
 
@@ -22,10 +22,10 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     public List<SeededIndex> Indices { get; private set; } = [];
 
     /// <summary>The recoverable content of each concrete index, from its newest snapshot or from its stale replica.</summary>
-    public Dictionary<string, IndexReading> Saved { get; } = [];
+    public Dictionary<string, IndexContents> Saved { get; } = [];
 
     /// <summary>The content of each concrete index just before the volume was lost.</summary>
-    public Dictionary<string, IndexReading> Before { get; } = [];
+    public Dictionary<string, IndexContents> Before { get; } = [];
 
     public HashSet<string> Closed { get; } = [];
 
@@ -212,10 +212,10 @@ internal sealed class SeededHistory(Lab lab, PlainClient client, int seed, strin
     }
 
     /// <returns>The concrete indices that were read.</returns>
-    private async Task<List<string>> NoteAsync(Dictionary<string, IndexReading> notes, List<SeededIndex> indices)
+    private async Task<List<string>> NoteAsync(Dictionary<string, IndexContents> notes, List<SeededIndex> indices)
     {
         var names = (await client.IndicesAsync(Mark)).Keys.Where(name => indices.Contains(OwnerOf(name))).ToList();
-        foreach (var name in names) notes[name] = await IndexReading.ReadAsync(client, name);
+        foreach (var name in names) notes[name] = await IndexContents.ReadAsync(client, name);
         return names;
     }
 }

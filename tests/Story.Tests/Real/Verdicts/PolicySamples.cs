@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates lifecycle and snapshot policies, some with typical mistakes.</summary>
-internal sealed class PolicySamples(Dice dice)
+internal sealed class PolicySamples(RandomChoices dice)
 {
     public JsonObject Lifecycle()
     {

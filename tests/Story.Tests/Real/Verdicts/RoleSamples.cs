@@ -4,7 +4,7 @@ namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates roles and read-only users, some with typical mistakes.</summary>
 /// <param name="builtIn">The node's response to <c>GET /_security/privilege/_builtin</c>.</param>
-internal sealed class RoleSamples(Dice dice, JsonObject builtIn)
+internal sealed class RoleSamples(RandomChoices dice, JsonObject builtIn)
 {
     public JsonObject Role() => dice.Object(
         ("cluster", 60, () => Privileges("cluster")),

@@ -4,7 +4,7 @@ namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates cluster settings from the names that the node itself lists.</summary>
 /// <param name="defaults">The node's default settings, with flat names.</param>
-internal sealed class SettingSamples(Dice dice, JsonObject defaults)
+internal sealed class SettingSamples(RandomChoices dice, JsonObject defaults)
 {
     private const string Watermark = "cluster.routing.allocation.disk.watermark.";
     private const string AnyValue =

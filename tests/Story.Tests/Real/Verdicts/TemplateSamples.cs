@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 namespace Quorum.Stories.Real.Verdicts;
 
 /// <summary>Generates ingest pipelines, and pairs of a component template and an index template that uses it.</summary>
-internal sealed class TemplateSamples(Dice dice)
+internal sealed class TemplateSamples(RandomChoices dice)
 {
     /// <summary>
     /// Generates a component template that defines an analyzer, and an index template that uses the analyzer. Either may contain a

@@ -12,7 +12,7 @@ namespace Quorum.Stories.Real.Verdicts;
 /// </summary>
 internal sealed class VerdictRun(ElasticsearchClient client, string repository, int seed)
 {
-    private const string Name = Judges.Name;
+    private const string Name = DefinitionValidators.Name;
 
     /// <summary>Templates are tested less often, because a pair of templates takes ten requests and other definitions take two.</summary>
     private const int RoundsPerPair = 5;
@@ -20,7 +20,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     /// <summary>The messages for settings that Quorum deliberately rejects, even if a node accepts them.</summary>
     private static readonly string[] OnPurpose = ["is managed by Quorum during rolls", "is for emergencies", "is a secret"];
 
-    private readonly Dice _dice = new(seed);
+    private readonly RandomChoices _dice = new(seed);
     private readonly Dictionary<string, (int Generated, int Refused)> _counts = [];
 
     public List<string> Differences { get; } = [];
@@ -37,7 +37,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     public async Task RunAsync(int rounds, CancellationToken cancellation)
     {
         var root = await client.DefinitionsAsync("/", cancellation);
-        var judges = new Judges(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
+        var judges = new DefinitionValidators(client, ElasticsearchVersion.Parse($"{root!["version"]!["number"]}"), cancellation);
         var privileges = await client.DefinitionsAsync("/_security/privilege/_builtin", cancellation);
         var all = await client.DefinitionsAsync(
             "/_cluster/settings?include_defaults=true&flat_settings=true", cancellation);
@@ -62,7 +62,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
 
     private static (string, JsonObject) FileOf(Kind kind, JsonObject body) => ($"{kind.Folder}/{Name}.json", body);
 
-    private async Task CompareAsync(Judges judges, Kind kind, JsonObject body)
+    private async Task CompareAsync(DefinitionValidators judges, Kind kind, JsonObject body)
     {
         // The test nodes require no licence for searchable snapshots. Elastic's nodes require one, but check it last.
         var content = new ClusterContent { IsBasic = kind != Kind.Ilm, Repositories = { repository } };
@@ -73,7 +73,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
         Note(kind.Folder, body, plan, lacksOnlyLicence ? null : node);
     }
 
-    private async Task CompareSettingsAsync(Judges judges, JsonObject settings)
+    private async Task CompareSettingsAsync(DefinitionValidators judges, JsonObject settings)
     {
         var (plan, changes) = await judges.PlanAsync(new(), ("settings.json", settings));
         if (OnPurpose.Any(words => plan?.Contains(words, StringComparison.Ordinal) == true)) return;
@@ -88,7 +88,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
         Note(Kind.Setting.Folder, settings, plan, node);
     }
 
-    private async Task CompareReaderAsync(Judges judges, JsonObject reader)
+    private async Task CompareReaderAsync(DefinitionValidators judges, JsonObject reader)
     {
         var (plan, changes) = await judges.PlanAsync(new(), ("users.json", new() { [Name] = reader }));
         var account = changes?.Changes[0].Wanted!.Account ?? Account.Reader(Name, JsonTree.Texts(reader["read"]));
@@ -99,7 +99,7 @@ internal sealed class VerdictRun(ElasticsearchClient client, string repository, 
     /// Compares the verdicts on a pair of templates. Another pair is stored first if the node accepts it, so that Deploy has to update
     /// existing templates.
     /// </summary>
-    private async Task CompareTemplatesAsync(Judges judges, TemplateSamples samples)
+    private async Task CompareTemplatesAsync(DefinitionValidators judges, TemplateSamples samples)
     {
         var (component, template) = samples.Pair(Name);
         var node = await judges.NodeAsync((Kind.Component, component), (Kind.Template, template));

@@ -1,5 +1,5 @@
 using Quorum.Elasticsearch;
-using static Quorum.Testing.PromiseBrokenException;
+using static Quorum.Testing.GuaranteeViolatedException;
 
 namespace Quorum.Stories.Real.Verdicts;
 

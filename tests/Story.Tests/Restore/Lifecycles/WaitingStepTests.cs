@@ -9,7 +9,7 @@ public sealed class WaitingStepTests : LifecycleScenario
     private const string Migrating = "warm/check-migration";
 
     /// <summary>Each step, with the phase that leads to it. Every write index also waits at <c>check-rollover-ready</c>.</summary>
-    private static readonly Stop[] Stops =
+    private static readonly WaitingStep[] Stops =
     [
         new("hot/complete", Ilm.Delete("365d"), Cause.Age),
         new("warm/complete", Ilm.Shrink, Cause.Age),
@@ -66,14 +66,14 @@ public sealed class WaitingStepTests : LifecycleScenario
         Assert.Equal(ManagedSeries.Documents, await Lab.CountAsync($"*{stream}"));
     }
 
-    private async Task<List<Caught>> SaveAsync(Stop[] stops)
+    private async Task<List<WaitingSeries>> SaveAsync(WaitingStep[] stops)
     {
-        List<Caught> all =
+        List<WaitingSeries> all =
         [
             .. from stop in stops
                from kind in (string[])["series", "stream"]
                let name = $"{kind}{Array.IndexOf(Stops, stop)}"
-               select new Caught(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
+               select new WaitingSeries(stop, new(Lab, name, isStream: kind == "stream") { Replicas = stop.Replicas }),
         ];
         foreach (var each in all) await each.Series.CreateAsync();
         foreach (var each in all) await each.Series.RollOverAsync();
@@ -116,7 +116,7 @@ public sealed class WaitingStepTests : LifecycleScenario
         Assert.NotNull((await Lab.GetAsync("/_ilm/policy"))["declared"]);
     }
 
-    private async Task RequireWorkingAsync(List<Caught> all)
+    private async Task RequireWorkingAsync(List<WaitingSeries> all)
     {
         // Let the indices come to rest first. While they all begin their policies again, a slow master lets other changes time out.
         await Ilm.PollOftenAsync();
@@ -143,9 +143,9 @@ public sealed class WaitingStepTests : LifecycleScenario
         }
     }
 
-    private sealed record Stop(string Step, string Phase, Cause WaitsFor, int Replicas = 0);
+    private sealed record WaitingStep(string Step, string Phase, Cause WaitsFor, int Replicas = 0);
 
-    private sealed record Caught(Stop Stop, ManagedSeries Series)
+    private sealed record WaitingSeries(WaitingStep Stop, ManagedSeries Series)
     {
         public long Date { get; set; }
     }

@@ -108,7 +108,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
 
         async Task RepeatAsync()
         {
-            var wait = new Wait("SSM to show this run's changes", Limit, Pauses, Wire.Clock);
+            var wait = new Wait("SSM to show this run's changes", Limit, Pauses, HttpTransport.Clock);
             await foreach (var _ in wait.PollsAsync(cancellation).Skip(1))
             {
                 response = await read();
@@ -127,7 +127,7 @@ internal sealed class ConsistentReads(KnownParameters known, CancellationToken c
         {
             var found = contentOf(response)?.Find(parameter => parameter.Name == name);
             KnownParameter[] states = [atTheStart[name], known.Snapshot[name]];
-            return !states.Any(state => state.Accepts(found, decrypts == true, Wire.Clock.Now));
+            return !states.Any(state => state.Accepts(found, decrypts == true, HttpTransport.Clock.Now));
         }
     }
 }

@@ -3,8 +3,8 @@ using Quorum.Foundation;
 
 namespace Quorum.Clients.Aws.Pacing;
 
-/// <summary>Applies <see cref="AwsPace"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
-internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHandler
+/// <summary>Applies <see cref="AwsRateLimiter"/> to calls that use no SDK client. All such calls are safe to retry.</summary>
+internal sealed class PacedHandler(AwsRateLimiter pace, string service) : DelegatingHandler
 {
     private static readonly TimeSpan AttemptLimit = TimeSpan.FromSeconds(10);
 
@@ -12,7 +12,7 @@ internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHan
     {
         for (var repeats = 0; ; repeats++)
         {
-            if (repeats > 0) await AwsPace.PauseAsync(repeats, cancellationToken);
+            if (repeats > 0) await AwsRateLimiter.PauseAsync(repeats, cancellationToken);
 
             var note = await pace.TurnAsync(service, cancellationToken);
             try
@@ -23,11 +23,11 @@ internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHan
                 note(wasThrottled);
 
                 var mayBeTransient = wasThrottled || response.StatusCode >= HttpStatusCode.InternalServerError;
-                if (!mayBeTransient || !AwsPace.MayRepeat(repeats, wasThrottled)) return response;
+                if (!mayBeTransient || !AwsRateLimiter.MayRepeat(repeats, wasThrottled)) return response;
 
                 response.Dispose();
             }
-            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsPace.MayRepeat(repeats, wasThrottled: false))
+            catch (HttpRequestException lost) when (MayBeTransient(lost) && AwsRateLimiter.MayRepeat(repeats, wasThrottled: false))
             {
                 // The next iteration retries the request.
             }
@@ -38,7 +38,7 @@ internal sealed class PacedHandler(AwsPace pace, string service) : DelegatingHan
 
     private async Task<HttpResponseMessage> AttemptAsync(HttpRequestMessage request, CancellationToken cancellation)
     {
-        using var timeout = new CancellationTokenSource(AttemptLimit, Wire.Clock.Timers());
+        using var timeout = new CancellationTokenSource(AttemptLimit, HttpTransport.Clock.Timers());
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation, timeout.Token);
         var response = await base.SendAsync(request, limit.Token);
         await response.Content.LoadIntoBufferAsync(limit.Token);

@@ -3,12 +3,12 @@ using Amazon.Runtime.Internal;
 
 namespace Quorum.Clients.Aws.Pacing;
 
-/// <summary>Applies <see cref="AwsPace"/> to an SDK client. The SDK still decides which failures to retry.</summary>
-internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
+/// <summary>Applies <see cref="AwsRateLimiter"/> to an SDK client. The SDK still decides which failures to retry.</summary>
+internal sealed class PacedRetries(AwsRateLimiter pace) : PipelineHandler
 {
-    public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsPace pace)
+    public static void AddTo(RuntimePipeline pipeline, IClientConfig config, AwsRateLimiter pace)
     {
-        pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new Repeats(config)));
+        pipeline.ReplaceHandler<RetryHandler>(new RetryHandler(new PacedRetryPolicy(config)));
         pipeline.AddHandlerAfter<RetryHandler>(new PacedRetries(pace));
     }
 
@@ -33,7 +33,7 @@ internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
         }
     }
 
-    private sealed class Repeats(IClientConfig config) : StandardRetryPolicy(config)
+    private sealed class PacedRetryPolicy(IClientConfig config) : StandardRetryPolicy(config)
     {
         public override bool IsThrottlingError(Exception exception) =>
             exception is AmazonServiceException failure && AwsFailures.IsThrottling(failure);
@@ -41,13 +41,14 @@ internal sealed class PacedRetries(AwsPace pace) : PipelineHandler
         public override bool RetryLimitReached(IExecutionContext executionContext)
         {
             var call = executionContext.RequestContext;
-            return !AwsPace.MayRepeat(call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var was) && was is true);
+            return !AwsRateLimiter.MayRepeat(
+                call.Retries, call.ContextAttributes.TryGetValue(nameof(PacedRetries), out var was) && was is true);
         }
 
         /// <summary>Bypasses the SDK's process-wide retry quota, which a long roll would exhaust.</summary>
         public override bool OnRetry(IExecutionContext executionContext, bool bypassAcquireCapacity, bool isThrottlingError) => true;
 
         public override Task WaitBeforeRetryAsync(IExecutionContext executionContext) =>
-            AwsPace.PauseAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
+            AwsRateLimiter.PauseAsync(executionContext.RequestContext.Retries, executionContext.RequestContext.CancellationToken);
     }
 }

@@ -30,12 +30,13 @@ public sealed partial class ElasticsearchClient
     /// Elasticsearch omits them when a node and the master disagree on a shard's state, such as when a relocation starts or finishes.
     /// </summary>
     /// <param name="needed">The indices whose statistics the caller needs.</param>
-    internal async Task<ILookup<string, ShardFacts>> PrimaryFactsAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
+    internal async Task<ILookup<string, ShardStatistics>> PrimaryFactsAsync(
+        IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
         var open = needed.Where(index => !index.IsClosed).ToDictionary(index => index.Name);
         var pauses = Wait.Growing(TimeSpan.FromMilliseconds(100), TimeSpan.FromSeconds(2));
         var wait = new Wait("the shard statistics", ShardStatsLimit, pauses, Clock);
-        List<ShardFacts> primaries = [];
+        List<ShardStatistics> primaries = [];
         await foreach (var _ in wait.PollsAsync(cancellation))
         {
             var earlier = primaries.ToDictionary(copy => (copy.Index, copy.Shard));
@@ -70,13 +71,13 @@ public sealed partial class ElasticsearchClient
     }
 
     /// <summary>Lists the primaries. Version 7.17 reports a hidden index's statistics only if the request names that index.</summary>
-    private async Task<IEnumerable<ShardFacts>> ListPrimariesAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
+    private async Task<IEnumerable<ShardStatistics>> ListPrimariesAsync(IEnumerable<IndexSettings> needed, CancellationToken cancellation)
     {
         const string query = "?format=json&bytes=b&h=index,shard,prirep,docs,store,seq_no.max";
         var hidden = needed.Where(index => index.IsOn("index.hidden")).Select(index => index.Name);
-        var all = await GetAsync<List<ShardFacts>>($"/_cat/shards{query}", cancellation);
+        var all = await GetAsync<List<ShardStatistics>>($"/_cat/shards{query}", cancellation);
         var blank = all.Where(copy => copy is { Prirep: "p", IsBlank: true }).Select(copy => copy.Index);
-        var named = await RowsOfAsync<ShardFacts>("/_cat/shards", hidden.Intersect(blank), query, cancellation);
+        var named = await RowsOfAsync<ShardStatistics>("/_cat/shards", hidden.Intersect(blank), query, cancellation);
 
         return named.Concat(all).Where(copy => copy.Prirep == "p").DistinctBy(copy => (copy.Index, copy.Shard));
     }

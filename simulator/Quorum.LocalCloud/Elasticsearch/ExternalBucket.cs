@@ -1,0 +1,42 @@
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Iam;
+using Quorum.Models.Elasticsearch;
+
+namespace Quorum.LocalCloud.Elasticsearch;
+
+/// <summary>An S3 bucket that was not created by a stack in the embedded AWS. ACLs are disabled, which is the S3 default.</summary>
+/// <param name="Policy">The bucket policy, or an empty string.</param>
+internal sealed record ExternalBucket(string Name, string Region, string Account, string Policy)
+{
+    /// <summary>The ARN and policy of the KMS key that encrypts the bucket, or null if the bucket uses an S3 managed key.</summary>
+    public (string Arn, string Policy)? Key { get; init; }
+
+    private bool IsOfOtherAccount => Account != World.Account;
+
+    /// <summary>
+    /// Returns true if the role may perform the action. Cross-account access needs an allow in both the role's policy and the bucket
+    /// policy. Within one account, the role's allow is enough unless either policy denies the action.
+    /// </summary>
+    public bool Allows(Role role, string action, string resource) =>
+        Allows(role, Policy, action, resource, needsBoth: IsOfOtherAccount);
+
+    /// <summary>Returns true if a node can locate the bucket, and S3 and KMS accept the node's uploads and downloads.</summary>
+    public bool Serves(Role role, SnapshotRepository repository, ElasticsearchVersion version, string nodesRegion)
+    {
+        var followsRedirects = version < new ElasticsearchVersion(8, 19, 0) || version is { Major: 9, Minor: 0 };
+        var region = repository.Settings.GetValueOrDefault("region") ?? (followsRedirects ? Region : nodesRegion);
+        var keepsObjects = repository.Settings.GetValueOrDefault("canned_acl") != "bucket-owner-full-control";
+        if (region != Region || (IsOfOtherAccount && keepsObjects && !repository.IsReadOnly())) return false;
+
+        string[] uses = repository.IsReadOnly() ? ["kms:Decrypt"] : ["kms:Decrypt", "kms:GenerateDataKey"];
+        return Key is not { } key || uses.All(use => Allows(role, key.Policy, use, key.Arn, needsBoth: true));
+    }
+
+    private bool Allows(Role role, string policy, string action, string resource, bool needsBoth)
+    {
+        var context = new Dictionary<string, string> { ["aws:PrincipalArn"] = role.Arn, ["kms:ViaService"] = $"s3.{Region}.amazonaws.com" };
+        var theirs = PolicyEvaluator.Evaluate([policy], action, resource, context, [role.Arn, $"arn:aws:iam::{World.Account}:root"]);
+        var passes = needsBoth ? theirs == Ruling.Allowed : theirs != Ruling.ExplicitlyDenied;
+        return passes && role.May(action, resource, context) == Ruling.Allowed;
+    }
+}

@@ -1,0 +1,54 @@
+using Quorum.Rollout.Rules;
+
+namespace Quorum.Rollout.Cases;
+
+/// <summary>Handles a slot that has joined the cluster but cannot host its shards. Waiting does not fix such a slot.</summary>
+internal static class SlotsRejectingShards
+{
+    /// <summary>
+    /// Retries failed shard allocations once, because a node restart may have removed the cause. A slot is considered faulty only if the
+    /// allocation fails again.
+    /// </summary>
+    public static Decision? FailedCopiesAreTriedAgain(RollView view)
+    {
+        if (!HasWork(view)) return null;
+
+        var failure = ShardRules.Failed(view).FirstOrDefault()?.Failure;
+        if (failure is null) return null;
+        if (view.Memory.RetriedAt is not { } retriedAt) return new Decision(DecisionKind.Retry, failure.On);
+
+        var settledAt = retriedAt + view.Policy.StaleReadWindow;
+        if (view.Now >= settledAt) return null;
+
+        var why = new Finding(AllRules.KeepsShards.Name, failure.Reason, ShardRules.TryAgain);
+        return new Decision(DecisionKind.Wait, failure.On, WaitFor.Recovery, why, Until: settledAt);
+    }
+
+    public static Decision? RollBackOrHalt(RollView view)
+    {
+        var unfit = view.Unfit & view.Up;
+        if (unfit.IsEmpty || !HasWork(view)) return null;
+
+        var finding = AllRules.KeepsShards.Check(view, SlotSet.Empty);
+        if (finding is null) return null;
+
+        return RollsBack(view, unfit)
+            ? new Decision(DecisionKind.TurnBack, unfit, Why: finding)
+            : Decider.Halt(finding, unfit);
+    }
+
+    private static bool RollsBack(RollView view, SlotSet unfit)
+    {
+        var record = view.Record;
+        var mayRollBack = view.Policy.AutomaticRollback
+            && record is { Direction: RollDirection.Forward, ChangesRoles: false }
+            && view.MayGoBack
+            && !view.Goal.Refreshes;
+        if (!mayRollBack) return false;
+
+        var withPreviousRevision = (unfit & record.TouchedSlots).Where(slot => record.PreviousOf(slot) is not null);
+        return !withPreviousRevision.IsEmpty;
+    }
+
+    private static bool HasWork(RollView view) => !(view.Outdated | view.Record.TouchedSlots).IsEmpty;
+}

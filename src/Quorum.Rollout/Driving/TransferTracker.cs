@@ -1,0 +1,65 @@
+using Quorum.Foundation;
+
+namespace Quorum.Rollout.Driving;
+
+/// <summary>
+/// Tracks the progress of the recoveries and snapshots that were running when a wait began. Work that starts later is ignored, because a
+/// busy cluster always has new work, which would keep a stuck wait from timing out.
+/// </summary>
+internal sealed class TransferTracker(RollWorld world)
+{
+    /// <summary>
+    /// How often to poll for progress. The interval is long because the request goes to every data node. Most waits finish before the first
+    /// poll.
+    /// </summary>
+    private static readonly TimeSpan PollEvery = TimeSpan.FromMinutes(1);
+
+    /// <summary>
+    /// Identifies the current wait. When this value changes, progress tracking starts again. It changes when the roll performs an action or
+    /// begins to wait for something else, but not when a poll fails.
+    /// </summary>
+    private (string Reason, DateTimeOffset LastActionAt, string? Backup, bool FoundNoGap) _wait;
+    private Dictionary<string, WorkDone>? _done;
+    private DateTimeOffset _polledAt;
+    private CopyMeter _meter = new(world.Clock);
+
+    /// <returns>The roll's in-memory state. Its time of last progress is updated if a recovery or snapshot has advanced.</returns>
+    public async ValueTask<RollMemory> NoteAsync(Finding why, RollMemory memory, ClusterSnapshot cluster, CancellationToken cancellation)
+    {
+        var now = world.Clock.Now;
+        var wait = (why.Name, memory.LastActionAt, memory.AwaitedBackup, memory.FoundNoGap);
+        if (_wait != wait) (_wait, _done, _polledAt, _meter) = (wait, null, now, new(world.Clock));
+        if (now - _polledAt < PollEvery) return memory;
+
+        var done = await ReadAsync(cluster, cancellation);
+        var before = _done ?? done;
+        _done = done.Where(work => before.ContainsKey(work.Key)).ToDictionary();
+        _polledAt = now;
+
+        var sum = _done.Values.Aggregate(default(WorkDone), (all, work) => all.Plus(work));
+        if (sum.Total > 0) world.Events.Progressed(_meter.Describe(new("Elasticsearch", "copying"), sum.Copied, sum.Total));
+
+        var hasEnded = _done.Count < before.Count;
+        var hasCopied = _done.Any(work => work.Value != before[work.Key]);
+        return hasEnded || hasCopied ? memory with { ProgressAt = now } : memory;
+    }
+
+    private async ValueTask<Dictionary<string, WorkDone>> ReadAsync(ClusterSnapshot cluster, CancellationToken cancellation)
+    {
+        Dictionary<string, WorkDone> done = [];
+        try
+        {
+            done = new(await world.Elasticsearch.WorkDoneAsync(cancellation));
+        }
+        catch (RefusedPortException refusal)
+        {
+            // Elasticsearch refused to report the bytes copied. Measure progress only by the shards that finish recovering.
+            world.Events.Troubled(world.Clock.Now, refusal.Message);
+        }
+
+        // Also track shards with missing copies, because most of their recoveries are still queued and not yet reported.
+        var lacking = cluster.Shards.Where(shard => shard.StartedOutside(SlotSet.Empty) < shard.Copies.Length);
+        foreach (var shard in lacking) done.TryAdd($"{shard}", default);
+        return done;
+    }
+}

@@ -1,0 +1,263 @@
+using Quorum.Rollout.Observing;
+using Quorum.Rollout.Rules;
+using static Quorum.Foundation.Words;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>
+/// Checks whether each tier that loses a slot can still hold its shards. It applies Elasticsearch's allocation rules: one copy of a shard
+/// per node, zone awareness, allocation filters, shard limits and the low disk watermark.
+/// </summary>
+/// <param name="emptied">A slot that must hand over all its shards before its node roles change.</param>
+internal sealed class CapacityCheck(ReshapeView view, RoleLayout before, RoleLayout after, SlotSet emptied)
+{
+    private const int MostNames = 5;
+    private const double DefaultWatermark = 0.85;
+
+    private readonly string _when =
+        emptied.IsEmpty ? "" : $"{view.Goal.Names(emptied)} must be drained to change its roles, but cannot be: ";
+
+    /// <summary>
+    /// The cluster-wide allocation filter as the user set it, without the node names that Quorum adds temporarily to drain slots.
+    /// </summary>
+    private readonly AllocationFilter? _common =
+        AllocationFilter.Of([.. view.Marks.Hidden([]).StuckSettings, .. view.Cluster.ConfiguredFilters]);
+
+    public static long BytesOf(ShardView shard) => shard.Bytes * shard.Copies.Length;
+
+    public static string Indices(IEnumerable<ShardView> shards)
+    {
+        var names = shards.Select(shard => shard.Index).Distinct().ToList();
+        var shown = List(names, MostNames);
+        return names.Count > MostNames ? $"{shown} indices" : shown;
+    }
+
+    public List<Finding> FindShortages()
+    {
+        var pools = Pools();
+        var findings = new List<Finding>();
+        foreach (var pool in pools.Where(pool => pool.Shrinks))
+        {
+            var open = Admitted(pool, _common);
+            findings.AddRange(TooFewNodes(pool));
+            findings.AddRange(Forbidden(pool, open));
+            findings.AddRange(TooManyShardsPerNode(pool, open));
+            findings.AddRange(TooLittleDisk(pool, pools));
+        }
+
+        return findings;
+    }
+
+    /// <summary>Combines tiers that use the same slots into one pool, because those tiers share the same disks.</summary>
+    private List<Pool> Pools()
+    {
+        var closed = emptied | view.Marks.FilteredByOthers | (view.Shape.Leaving - view.Cluster.Joined);
+
+        // Skip a tier that loses all its nodes, because a separate check refuses that.
+        return view.Cluster.Shards
+            .GroupBy(after.TierOf)
+            .Where(tier => !after.Serving(tier.Key).IsEmpty)
+            .GroupBy(tier => after.Serving(tier.Key) - closed)
+            .Select(tiers => PoolOf(tiers.Key, tiers))
+            .ToList();
+    }
+
+    private Pool PoolOf(SlotSet slots, IEnumerable<IGrouping<SlotRoles, ShardView>> tiers)
+    {
+        var names = tiers.Select(tier => RoleLayout.NameOf(tier.Key)).Order(StringComparer.Ordinal);
+        var shrinks = tiers.Any(tier => !before.Serving(tier.Key).IsWithin(after.Serving(tier.Key) - emptied));
+        return new(string.Join("/", names), slots, shrinks, [.. tiers.SelectMany(tier => tier)]);
+    }
+
+    private IEnumerable<Finding> TooFewNodes(Pool pool)
+    {
+        foreach (var shards in pool.Shards.GroupBy(NeededCopies))
+        {
+            var copies = shards.Key;
+            var places = Places(pool, copies);
+            if (places >= copies) continue;
+
+            var needs = $"{_when}each shard of {Indices(shards)} has {Count(copies, "copy", "copies")}, "
+                + $"but tier {pool.Name} would have";
+            var index = shards.First().Index;
+            var orFewer = places < 2
+                ? ""
+                : $$""", or reduce the replicas: PUT /{{index}}/_settings {"index.number_of_replicas":{{places - 1}}}""";
+
+            if (pool.Slots.Count < copies)
+            {
+                yield return new(
+                    "too-many-replicas",
+                    $"{needs} only {Count(pool.Slots.Count, "node")}",
+                    $"declare more slots for the tier{orFewer}");
+            }
+            else
+            {
+                yield return new(
+                    "copy-loses-zone",
+                    $"{needs} nodes in {Count(ByZone(pool).Count(), "zone")}, so zone awareness would allocate only {places} of the copies",
+                    $"give the tier a slot in each zone{orFewer}");
+            }
+        }
+    }
+
+    /// <summary>
+    /// Finds shard copies that could not leave a draining slot, because allocation filters or their index's <c>total_shards_per_node</c>
+    /// keep them off the remaining nodes.
+    /// </summary>
+    /// <param name="open">The tier's slots that the cluster-wide allocation filter allows.</param>
+    private IEnumerable<Finding> Forbidden(Pool pool, Pool open)
+    {
+        // A shrink pins its index only for a while, and the drain waits for it.
+        var moving = pool.Shards
+            .GroupBy(shard => shard.Index)
+            .Where(index => !IlmWork.IsPartOfAShrink(view.Cluster, index.Key))
+            .Where(index => index.Any(shard => !shard.Placed.IsWithin(pool.Slots)))
+            .Where(index => Places(pool, Copies(index)) >= Copies(index));
+
+        // Indices that are blocked by the same setting, such as indices from one template, are reported in one message.
+        return from index in moving
+               let obstacle = FindObstacle(index, Admitted(open, index.First().Filter))
+               where obstacle is not null
+               group index.First() by obstacle.Value into same
+               select new Finding(
+                   same.Key.Name,
+                   $"{_when}some shard copies of {Indices(same)} would have no node to move to: {same.Key.Why}",
+                   "declare more slots that can hold these shards, or first change the allocation setting that blocks them: "
+                       + $"PUT /{same.First().Index}/_settings"
+                       + (_common is null ? "" : "; for a cluster-wide filter, use PUT /_cluster/settings, or deploy elasticsearch.yml"));
+    }
+
+    private IEnumerable<Finding> TooManyShardsPerNode(Pool pool, Pool open)
+    {
+        if (view.Cluster.MostPerNode is not { } most) yield break;
+
+        var copies = pool.Shards.Sum(NeededCopies);
+        var nodes = open.Slots.Count;
+        if (copies <= (long)most * nodes) yield break;
+
+        yield return new(
+            "shards-per-node",
+            $"{_when}tier {pool.Name} has {copies} shard copies, "
+                + $"but cluster.routing.allocation.total_shards_per_node={most} allows only "
+                + $"{most * nodes} on {Count(nodes, "node")}",
+            "declare more slots for the tier, or first raise total_shards_per_node");
+    }
+
+    private (string Name, string Why)? FindObstacle(IGrouping<string, ShardView> index, Pool admitted)
+    {
+        var shard = index.First();
+        var copies = Copies(index);
+        var places = Places(admitted, copies);
+        if (places < copies)
+        {
+            var filters = string.Join(" and ", new[] { shard.Filter, _common }.OfType<AllocationFilter>());
+            var room = places == 0 ? "none" : $"only {places}";
+            var why = $"{filters} leaves room for {room} of each shard's {Count(copies, "copy", "copies")}";
+            return ("allocation-filter", why);
+        }
+
+        if (shard.MostPerNode is not { } most) return null;
+
+        var shards = index.Count();
+        var fit = ByZone(admitted).Sum(slots => Math.Min((long)most * slots.Count, shards * InZone(slots, copies)));
+        var all = shards * copies;
+        if (fit >= all) return null;
+
+        return (
+            "shards-per-node",
+            $"index.routing.allocation.total_shards_per_node={most} leaves room for only {fit} of {all} copies");
+    }
+
+    private static int NeededCopies(ShardView shard) => shard.LeastCopies ?? shard.Copies.Length;
+
+    private static int Copies(IEnumerable<ShardView> index) => index.Max(NeededCopies);
+
+    private Pool Admitted(Pool pool, AllocationFilter? filter)
+    {
+        if (filter is null) return pool;
+
+        var slots = pool.Slots.Where(slot => filter.Admits(view.Goal.Slots[slot], view.Cluster.Nodes[slot]));
+        return pool with { Slots = slots };
+    }
+
+    private IEnumerable<Finding> TooLittleDisk(Pool pool, List<Pool> all)
+    {
+        if (pool.Slots.IsEmpty) yield break;
+
+        var oversizedShard = WhyLargestShardDoesNotFit(pool);
+        var why = WhyDataDoesNotFit(pool, all) ?? oversizedShard;
+        if (why is null) yield break;
+
+        yield return new(
+            "no-room",
+            _when + why,
+            oversizedShard is null
+                ? "declare more slots or larger volumes for the tier, or delete data first"
+                : "declare larger volumes for the tier, or delete data first");
+    }
+
+    private string? WhyDataDoesNotFit(Pool pool, List<Pool> all)
+    {
+        var loads = all.Where(other => other.Slots.IsWithin(pool.Slots)).SelectMany(LoadsOf).ToList();
+        var needed = loads.Sum(load => load.Bytes * Math.Min(load.Copies, Places(load.Pool, load.Copies)));
+
+        // Free space in one zone does not help shard copies that must be in another zone.
+        var zones = ByZone(pool).Select(slots => (Slots: slots, Bytes: slots.AsEnumerable().Sum(Usable))).ToList();
+        var fits = zones.Sum(zone => Math.Min(zone.Bytes, MostBytesIn(zone.Slots, loads)));
+        if (needed <= fits) return null;
+
+        var perZone = zones.Select(zone => $"{Size(zone.Bytes)} in {view.Goal.Slots[zone.Slots.First].Zone}");
+        return $"tier {pool.Name} holds {Size(needed)}, but only {Size(fits)} would fit "
+            + $"after the change (capacity below the low watermark: {List(perZone)})";
+    }
+
+    private string? WhyLargestShardDoesNotFit(Pool pool)
+    {
+        var largest = pool.Shards.MaxBy(shard => shard.Bytes)!;
+        var disk = pool.Slots.AsEnumerable().Max(Usable);
+        if (largest.Bytes <= disk) return null;
+
+        return $"shard {largest} is {Size(largest.Bytes)}, but no disk of tier {pool.Name} can hold more than {Size(disk)}";
+    }
+
+    private static IEnumerable<Load> LoadsOf(Pool pool) => pool.Shards
+        .GroupBy(shard => shard.Copies.Length)
+        .Select(shards => new Load(pool, Copies: shards.Key, Bytes: shards.Sum(shard => shard.Bytes)));
+
+    private long MostBytesIn(SlotSet zone, List<Load> loads) =>
+        loads.Sum(load => load.Bytes * InZone(load.Pool.Slots & zone, load.Copies));
+
+    private IEnumerable<SlotSet> ByZone(Pool pool) => Enumerable.Range(0, view.Goal.Zones.Length)
+        .Select(zone => view.Goal.InZone(zone) & pool.Slots)
+        .Where(slots => !slots.IsEmpty);
+
+    private int Places(Pool pool, int copies) => ByZone(pool).Sum(slots => InZone(slots, copies));
+
+    /// <summary>
+    /// Returns how many copies of one shard Elasticsearch allows on these slots, which share a zone. For example, with four copies and
+    /// three zones, zone awareness allows two per zone. Each slot can take only one.
+    /// </summary>
+    private int InZone(SlotSet slots, int copies)
+    {
+        var evenShare = (int)Math.Ceiling((double)copies / view.Goal.Zones.Length);
+        return Math.Min(slots.Count, evenShare);
+    }
+
+    /// <summary>
+    /// Returns the slot's capacity in bytes below the low watermark. A slot without a node is assumed to have the same watermark as the
+    /// other nodes.
+    /// </summary>
+    private long Usable(int slot)
+    {
+        var node = view.Cluster.Nodes[slot] ?? view.Cluster.Nodes.FirstOrDefault(each => each is not null);
+        return (long)(view.Shape.DiskBytes(slot) * (node?.LowWatermark ?? DefaultWatermark));
+    }
+
+    /// <summary>Holds a set of slots and the shards that must be on them.</summary>
+    private sealed record Pool(string Name, SlotSet Slots, bool Shrinks, List<ShardView> Shards);
+
+    /// <summary>The combined size of the shards that share the same slots and have the same number of replicas.</summary>
+    /// <param name="Bytes">The total size of the shards, counting one copy of each.</param>
+    private sealed record Load(Pool Pool, int Copies, long Bytes);
+}

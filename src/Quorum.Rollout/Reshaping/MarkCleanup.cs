@@ -1,0 +1,55 @@
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>
+/// Removes the allocation filters, shutdown records and voting exclusions that Quorum set to remove or change a slot. This happens when the
+/// slot's change is complete, is no longer declared, or cannot finish.
+/// </summary>
+internal static class MarkCleanup
+{
+    public static ReshapeDecision? MarksAreNoLongerNeeded(ReshapeView view)
+    {
+        // An interrupted run may have left voting exclusions. Clear them first, because the roll at the start of this run waits until no
+        // master is excluded. Quorum sets them again later if it needs them.
+        var excluded = view.HasRolled ? InProgress(view) & view.LosingVote : SlotSet.Empty;
+        return Keep(view, Draining(view), excluded);
+    }
+
+    /// <summary>
+    /// Returns the next clean-up step after a change of slots or roles has halted. Quorum's voting exclusions are cleared. A drain
+    /// continues if the cluster is green and the drain can finish, because cancelling it could undo hours of shard relocation.
+    /// </summary>
+    public static ReshapeDecision? AfterAHalt(ReshapeView view, IEnumerable<Finding> why)
+    {
+        var canFinish = view.Slots.ClusterRead
+            && view.Cluster.Health == HealthStatus.Green
+            && why.All(finding => finding.Name is not (ReshapeReason.StalledName or ReshapeReason.DrainingName))
+            && Refusals.Of(view).IsEmpty;
+        return Keep(view, canFinish ? Draining(view) : SlotSet.Empty, SlotSet.Empty);
+    }
+
+    private static SlotSet InProgress(ReshapeView view) => view.Changing.IsEmpty ? view.ToStop : view.Next(view.Changing);
+
+    private static SlotSet Draining(ReshapeView view) =>
+        InProgress(view).Where(slot => view.ToStop.Contains(slot) || view.MustBeEmptied(slot)) - view.Shrinking;
+
+    /// <summary>
+    /// Returns the next step that deletes Quorum's obsolete allocation filters, shutdown records or voting exclusions. Those of a stopping
+    /// node are kept until the node has exited.
+    /// </summary>
+    /// <param name="draining">The slots that must keep draining.</param>
+    /// <param name="excluded">The slots that must stay excluded from voting.</param>
+    private static ReshapeDecision? Keep(ReshapeView view, SlotSet draining, SlotSet excluded)
+    {
+        var marks = view.Marks;
+        var kept = draining | view.ShuttingDown;
+        var keptRecords = kept & (view.Shape.Leaving | view.ShuttingDown);
+        if (marks.FiltersBeyond(kept) || marks.RecordsBeyond(keptRecords).Any()) return new(ReshapeKind.EndDrain, kept);
+
+        if (!marks.ExcludesBeyond(excluded | view.ShuttingDown)) return null;
+
+        var theirs = ReshapeReason.ExclusionOfOthers(view);
+        if (theirs is not null) return ReshapeDecider.Wait(view, theirs, view.Policy.ShortBudget);
+
+        return new(ReshapeKind.ClearVotingExclusions);
+    }
+}

@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using Quorum.Rollout.Observing;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>
+/// Reads what Quorum sets in Elasticsearch to remove a slot or change its roles: <c>remove</c> shutdown records, allocation filter entries
+/// and voting exclusions. Each is labelled as Quorum's, so that a later run can find and remove it. Filters and exclusions have no field
+/// for a label, so Quorum adds a dummy node name that ends in <c>.by-quorum</c>.
+/// </summary>
+internal sealed class RemovalMarks
+{
+    private const string ReasonPrefix = "quorum-reshape:";
+    private const string Signature = ".by-quorum";
+    private const string Filter = Exclusions.OfNames + "=";
+
+    private readonly ClusterSnapshot _cluster;
+    private readonly Goal _goal;
+    private readonly ImmutableArray<string> _filter;
+
+    public RemovalMarks(ClusterSnapshot cluster, Goal goal)
+    {
+        _cluster = cluster;
+        _goal = goal;
+        _filter = NamesInFilter(cluster);
+
+        Filtered = SlotsOf(Ours(_filter));
+        Recorded = SlotsOf(cluster.ShutdownRecords.Where(IsOurs).Select(NameIn));
+        Excluded = SlotsOf(Ours(cluster.VotingExclusions));
+    }
+
+    public SlotSet Filtered { get; }
+
+    public SlotSet Recorded { get; }
+
+    /// <summary>The slots that Quorum has excluded from voting.</summary>
+    public SlotSet Excluded { get; }
+
+    public SlotSet All => Filtered | Recorded | Excluded;
+
+    public SlotSet FilteredByOthers => _filter.IsEmpty ? SlotSet.Empty : _goal.All.Where(IsFilteredByOthers);
+
+    public ImmutableArray<string> ExcludedByOthers => Theirs(_cluster.VotingExclusions);
+
+    public static string Reason(string slot) => ReasonPrefix + slot;
+
+    public static string[] Signed(string slot) => [slot, slot + Signature];
+
+    public static bool IsOurs(ShutdownRecord record) =>
+        record.Reason.StartsWith(ReasonPrefix, StringComparison.Ordinal);
+
+    /// <summary>Returns the slot names that Quorum added to a filter or to the voting exclusions.</summary>
+    public static IEnumerable<string> Ours(IEnumerable<string> names) => names
+        .Where(name => name.EndsWith(Signature, StringComparison.Ordinal))
+        .Select(name => name[..^Signature.Length]);
+
+    /// <summary>
+    /// Returns the new value of the <c>exclude._name</c> allocation filter: the given slots, plus any names that Quorum did not add.
+    /// </summary>
+    public IReadOnlyList<string> FilterOf(SlotSet slots) =>
+        [.. Theirs(_filter), .. _goal.NamesOf(slots).SelectMany(Signed)];
+
+    public IEnumerable<ShutdownRecord> RecordsOf(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && !IsBeyond(slots, NameIn(record)));
+
+    // The next three methods find the shutdown records, allocation filters and voting exclusions that Quorum set for slots other than the
+    // given ones. This includes slots that no longer exist.
+    public IEnumerable<ShutdownRecord> RecordsBeyond(SlotSet slots) =>
+        _cluster.ShutdownRecords.Where(record => IsOurs(record) && IsBeyond(slots, NameIn(record)));
+
+    public bool FiltersBeyond(SlotSet slots) =>
+        Ours(_filter).Any(name => IsBeyond(slots, name)) || (Filtered.IsEmpty && _cluster.ExclusionsNeedRepair);
+
+    public bool ExcludesBeyond(SlotSet slots) => Ours(_cluster.VotingExclusions).Any(name => IsBeyond(slots, name));
+
+    /// <summary>
+    /// Returns the cluster state without the allocation filters, shutdown records and voting exclusions that belong to a change of slots. A
+    /// roll would mistake them for somebody else's maintenance, and halt.
+    /// </summary>
+    public ClusterSnapshot Hidden(IReadOnlyList<string> leaving)
+    {
+        var settings = _cluster.StuckSettings.RemoveAll(IsFilter);
+        var filter = Theirs(_filter).RemoveAll(leaving.Contains);
+        return _cluster with
+        {
+            ShutdownRecords = _cluster.ShutdownRecords.RemoveAll(IsOurs),
+            VotingExclusions = ExcludedByOthers,
+            StuckSettings = filter.IsEmpty ? settings : settings.Add(Filter + string.Join(',', filter)),
+        };
+    }
+
+    private static ImmutableArray<string> NamesInFilter(ClusterSnapshot cluster)
+    {
+        var setting = cluster.StuckSettings.FirstOrDefault(IsFilter);
+        return setting is null ? [] : [.. Exclusions.Items(setting[Filter.Length..])];
+    }
+
+    private static bool IsFilter(string setting) => setting.StartsWith(Filter, StringComparison.Ordinal);
+
+    private static string NameIn(ShutdownRecord record) => record.Reason[ReasonPrefix.Length..];
+
+    private static ImmutableArray<string> Theirs(ImmutableArray<string> names) =>
+        names.IsEmpty ? names : [.. names.Except(Ours(names).SelectMany(Signed))];
+
+    private bool IsBeyond(SlotSet slots, string name) => !slots.Contains(_goal.IndexOf(name));
+
+    private bool IsFilteredByOthers(int slot)
+    {
+        var name = _goal.Slots[slot].Name;
+        return Theirs(_filter).Any(pattern => AllocationFilter.Matches(pattern, name));
+    }
+
+    private SlotSet SlotsOf(IEnumerable<string> names) =>
+        SlotSet.Of(names.Select(_goal.IndexOf).Where(slot => slot >= 0));
+}

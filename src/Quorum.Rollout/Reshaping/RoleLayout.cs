@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+
+namespace Quorum.Rollout.Reshaping;
+
+/// <summary>
+/// Maps each slot to its master and data roles, for example before or after a deployment. A slot that does not exist at that time has no
+/// roles.
+/// </summary>
+internal readonly struct RoleLayout(ImmutableArray<SlotRoles> roles)
+{
+    public SlotRoles this[int slot] => roles[slot].Duties();
+
+    public static RoleLayout Of(Goal goal, Func<int, SlotRoles> rolesOf) =>
+        new([.. Enumerable.Range(0, goal.Slots.Length).Select(rolesOf)]);
+
+    public static string NameOf(SlotRoles tier) =>
+        Enum.IsDefined(tier) ? $"data_{tier.ToString().ToLowerInvariant()}" : "data";
+
+    public RoleLayout With(int slot, SlotRoles given) => new(roles.SetItem(slot, given));
+
+    /// <summary>Returns the slots that have any of these roles.</summary>
+    public SlotSet Serving(SlotRoles wanted)
+    {
+        var slots = SlotSet.Empty;
+        for (var slot = 0; slot < roles.Length; slot++)
+        {
+            if ((this[slot] & wanted) != 0) slots |= SlotSet.Of(slot);
+        }
+        return slots;
+    }
+
+    /// <summary>
+    /// Returns the tier in which Elasticsearch puts the shard: the first tier in the index's tier preference that has a node.
+    /// </summary>
+    public SlotRoles TierOf(ShardView shard)
+    {
+        foreach (var tier in shard.Tiers)
+        {
+            if (!Serving(tier).IsEmpty) return tier;
+        }
+        return shard.Tiers.IsEmpty ? SlotRoles.AnyData & ~SlotRoles.Frozen : shard.Tiers[0];
+    }
+}

@@ -1,0 +1,52 @@
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Cluster.Expiry;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Alarms;
+
+namespace Quorum.Alarms;
+
+/// <summary>The actual and the expected subscribers of an SNS topic.</summary>
+/// <param name="Wanted">The addresses in <c>alarmEmails</c>. Empty for a topic that the team manages itself.</param>
+internal sealed record AlarmRecipients(IReadOnlyList<string> Wanted, IReadOnlyList<Subscriber> Subscribers)
+{
+    public static Remedy Remedy =>
+        $"If a subscription is unconfirmed, open the link in the mail from AWS Notifications ({Advice.Docs("alarms")}). "
+        + $"If a configured topic is not notified, or a configured address is not subscribed, run {Advice.ProvisionInfra}";
+
+    public IReadOnlyList<string> Reached => [.. Subscribers.Where(each => each.IsConfirmed).Select(each => each.Name)];
+
+    public IReadOnlyList<string> Problems => [.. NotReached.Select(WhyNotReached)];
+
+    /// <summary>
+    /// A warning for each configured email address that is unsubscribed or unconfirmed, and therefore gets no alarms. These warnings have
+    /// no date, but are listed with the expiry warnings.
+    /// </summary>
+    public IReadOnlyList<ExpiringItem> Expiries => [.. NotReached.Select(ExpiryOf)];
+
+    private IEnumerable<string> NotReached => Wanted.Except(Reached, StringComparer.OrdinalIgnoreCase);
+
+    public static async Task<AlarmRecipients> ReadAsync(
+        AwsClients aws, InfraConfig config, string topic, CancellationToken cancellation)
+    {
+        var wanted = topic == AlarmTopic.Arn(config) ? config.AlarmEmails : [];
+        return new(wanted, await TopicSubscribers.ReadAsync(aws, topic, cancellation));
+    }
+
+    private bool IsListed(string address) =>
+        Subscribers.Any(each => each.Name.Equals(address, StringComparison.OrdinalIgnoreCase));
+
+    private ExpiringItem ExpiryOf(string address)
+    {
+        const string confirm = "open the link in the mail from AWS Notifications";
+        Remedy subscribe = $"run {Advice.ProvisionInfra}, then {confirm}; or remove the address from \"alarmEmails\" in InfraOptions";
+        var renewal = IsListed(address) ? confirm : subscribe;
+        return new("alarm-mail", "the email subscription to the alarms", At: null, renewal) { Why = WhyNotReached(address) };
+    }
+
+    private string WhyNotReached(string address) =>
+        IsListed(address)
+            ? $"{address} has not confirmed its subscription"
+            : $"{address} is not subscribed";
+}

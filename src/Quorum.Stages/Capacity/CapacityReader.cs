@@ -1,0 +1,97 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Pricing;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Provisioning;
+using Quorum.Settings;
+
+namespace Quorum.Capacity;
+
+/// <summary>
+/// Creates capacity forecasts from the nodes' disk usage, its history in CloudWatch and the price of volumes. A forecast reports any input
+/// that could not be read.
+/// </summary>
+internal sealed class CapacityReader(QuorumSettings settings, IClock clock, InfraOutputs infra)
+{
+    private const int SlotsNamed = 3;
+
+    /// <summary>
+    /// Forecasts are cached by tier and hour, because CloudWatch bills each query and <c>Status --watch</c> polls every two seconds.
+    /// </summary>
+    private readonly Dictionary<(string Tier, DateTimeOffset Hour), TierForecast> _forecasts = [];
+    private Prices? _prices;
+
+    public async Task<IReadOnlyList<TierCapacity>> ReadAsync(
+        IReadOnlyList<NodeStats> nodes, ClusterSettings? inForce, CancellationToken cancellation)
+    {
+        var wholeHours = clock.Now.UtcTicks / TimeSpan.TicksPerHour;
+        var hour = new DateTimeOffset(wholeHours * TimeSpan.TicksPerHour, TimeSpan.Zero);
+
+        List<TierCapacity> room = [];
+        foreach (var tier in Tier.Of(infra, nodes, DiskWatermark.Low(inForce)))
+        {
+            var forecast = await CachedForecastAsync(tier, hour, cancellation);
+            if (forecast.AdvisedGiB is not null)
+                _prices ??= await Prices.ForAsync(settings, clock, [Product.VolumeGiB], cancellation);
+
+            room.Add(forecast.ToReport(settings.Infra.NodeGroups.Length > 0, Price));
+        }
+
+        return room;
+    }
+
+    private async Task<TierForecast> CachedForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
+    {
+        if (!_forecasts.TryGetValue((tier.Name, hour), out var forecast))
+        {
+            forecast = await AwsFailures.OrElse(
+                unread => new(tier, null, Unread(unread)), () => ForecastAsync(tier, hour, cancellation));
+            _forecasts[(tier.Name, hour)] = forecast;
+        }
+
+        // Combine the cached growth rate with the current disk usage.
+        return forecast with { Tier = tier };
+    }
+
+    /// <param name="hour">The current hour. It is left out of the usage history, because some slots have not reported it yet.</param>
+    private async Task<TierForecast> ForecastAsync(Tier tier, DateTimeOffset hour, CancellationToken cancellation)
+    {
+        var bytes = await HistoryAsync(Observability.DiskUsedBytes, [.. tier.Slots], DiskGrowth.HistoryHours);
+        var present = tier.Disks.Select(disk => disk.Slot.Name);
+        string[] silent = [.. present.Where(slot => !bytes[slot].Any(double.IsFinite))];
+
+        // Find the slots with an outdated start-up script. They send their disk usage to CloudWatch only as a percentage, but the forecast
+        // needs bytes.
+        var percent = await HistoryAsync(Observability.DiskUsedPercent, silent, hours: 1);
+        string[] old = [.. silent.Where(slot => percent[slot].Any(double.IsFinite))];
+        if (old.Length > 0)
+        {
+            var why = $"the start-up script of {Words.List(old, SlotsNamed)} is too old to report disk usage in bytes; "
+                + $"to update the script, deploy and then run {Advice.RefreshInstances}";
+            return new(tier, null, why);
+        }
+
+        var finishedHours = bytes.Values.Select(hours => hours[..^1]);
+        return TierForecast.From(tier, Tier.Sum([.. finishedHours]));
+
+        Task<Dictionary<string, double[]>> HistoryAsync(string metric, string[] slots, int hours) =>
+            SlotMetrics.HourlyAsync(settings, metric, slots, hour.AddHours(-hours), hours + 1, cancellation);
+    }
+
+    private static string Unread(Exception failure)
+    {
+        if (!failure.Message.Contains("AccessDenied", StringComparison.Ordinal)) return failure.Message;
+
+        return $"this role may not call {SlotMetrics.Permission}; "
+            + "Quorum's IAM roles get that permission the next time an administrator deploys the cluster";
+    }
+
+    private string Price(int gib)
+    {
+        if (_prices!.Of(Product.VolumeGiB) is not { } perGiB) return "the price is not known";
+
+        var otherRegion = _prices.Region == settings.Region ? "" : $" at the prices of {_prices.Region}";
+        return Prices.FormatChange(gib * perGiB) + otherRegion;
+    }
+}

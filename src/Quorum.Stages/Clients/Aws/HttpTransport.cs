@@ -1,0 +1,27 @@
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Aws;
+
+/// <summary>
+/// Provides the innermost handler of an HTTP client. A rehearsal (an in-memory simulated run) substitutes a handler that uses no sockets.
+/// </summary>
+internal static class HttpTransport
+{
+    /// <summary>
+    /// A hook with which tests replace the network with an in-memory HTTP handler. Its argument is the trusted CAs in PEM format. Outside
+    /// tests, the hook is null.
+    /// </summary>
+    public static Func<string?, HttpMessageHandler>? Rehearsed { get; set; }
+
+    /// <summary>The clock for the delays between AWS calls. An in-memory simulated run replaces it with a virtual clock.</summary>
+    public static IClock Clock { get; set; } = SystemClock.Instance;
+
+    /// <summary>
+    /// Returns the timeout for an <c>HttpClient</c>. In an in-memory simulated run it is infinite, because the client would measure real
+    /// time instead of simulated time.
+    /// </summary>
+    public static TimeSpan Limit(TimeSpan real) => Rehearsed is null ? real : Timeout.InfiniteTimeSpan;
+
+    public static HttpMessageHandler Through(HttpMessageHandler sockets, string? caPem = null) =>
+        Rehearsed?.Invoke(caPem) ?? new EarlyResets { InnerHandler = sockets };
+}

@@ -1,0 +1,84 @@
+using System.Collections.Concurrent;
+using Quorum.Foundation;
+
+namespace Quorum.Clients.Aws.Pacing;
+
+/// <summary>
+/// Paces and retries all calls to AWS. Other tools share the account's rate limits, so the available rate is unknown. Calls are therefore
+/// not delayed until AWS throttles an operation. The rate of that operation is then halved, and recovers with each response that is not
+/// throttled.
+/// </summary>
+internal sealed class AwsRateLimiter
+{
+    private const int RepeatsAfterThrottling = 15, RepeatsAfterFailures = 3;
+    private const double Recovery = 0.97;
+
+    private static readonly TimeSpan FirstGap = TimeSpan.FromMilliseconds(50), LongestGap = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200), LongestPause = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<string, OperationLimiter> _lanes = new();
+
+    private static IClock Clock => HttpTransport.Clock;
+
+    /// <param name="repeats">How often the call has been repeated so far.</param>
+    public static bool MayRepeat(int repeats, bool wasThrottled) =>
+        repeats < (wasThrottled ? RepeatsAfterThrottling : RepeatsAfterFailures);
+
+    /// <summary>Waits before a call is repeated.</summary>
+    /// <param name="repeat">The number of the retry, starting at 1.</param>
+    public static Task PauseAsync(int repeat, CancellationToken cancellation) =>
+        Clock.Delay(FirstPause * Math.Min(Math.Pow(2, repeat - 1), LongestPause / FirstPause), cancellation);
+
+    /// <summary>Waits until the rate limit allows another attempt.</summary>
+    /// <param name="kind">The service and the operation.</param>
+    /// <returns>A callback with which the caller reports whether AWS throttled the attempt.</returns>
+    public async ValueTask<Action<bool>> TurnAsync(string kind, CancellationToken cancellation)
+    {
+        var lane = _lanes.GetOrAdd(kind, _ => new());
+        var (wait, slowdowns) = lane.Reserve();
+        if (wait > TimeSpan.Zero) await Clock.Delay(wait, cancellation);
+
+        return wasThrottled => lane.Note(wasThrottled, slowdowns);
+    }
+
+    private sealed class OperationLimiter
+    {
+        private readonly Lock _lock = new();
+        private TimeSpan _gap;
+        private DateTimeOffset _next;
+        private int _slowdowns;
+
+        public (TimeSpan Wait, int Slowdowns) Reserve()
+        {
+            lock (_lock)
+            {
+                if (_gap == TimeSpan.Zero) return (TimeSpan.Zero, _slowdowns);
+
+                var now = Clock.Now;
+                var turn = _next > now ? _next : now;
+                _next = turn + _gap;
+                return (turn - now, _slowdowns);
+            }
+        }
+
+        /// <summary>
+        /// Adjusts the request rate after an attempt. If AWS throttles several concurrent attempts, the rate is halved only once.
+        /// </summary>
+        /// <param name="slowdowns">The number of times that the rate had been halved when this attempt was scheduled.</param>
+        public void Note(bool wasThrottled, int slowdowns)
+        {
+            lock (_lock)
+            {
+                if (!wasThrottled)
+                {
+                    _gap = _gap < FirstGap / 4 ? TimeSpan.Zero : _gap * Recovery;
+                }
+                else if (slowdowns == _slowdowns)
+                {
+                    _slowdowns++;
+                    _gap = TimeSpan.FromTicks(Math.Clamp(2 * _gap.Ticks, FirstGap.Ticks, LongestGap.Ticks));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+using Quorum.Elasticsearch;
+using Quorum.Images.Config;
+using Quorum.Infra.Config;
+using Quorum.Snapshots;
+
+namespace Quorum.Declarations.Fit;
+
+/// <summary>
+/// Checks that the definitions are compatible with the planned nodes, the image and each other, without sending any request. Unchanged
+/// definitions are checked too, because the nodes may change.
+/// </summary>
+internal sealed class CompatibilityCheck
+{
+    public const string ClusterShardLimit = "cluster.routing.allocation.total_shards_per_node";
+
+    /// <summary>
+    /// The number of shard copies that Quorum needs for the security index and for the probe indices of rolls and smoke tests.
+    /// </summary>
+    private const int CopiesOfQuorum = 8;
+
+    private readonly PlannedCluster _cluster;
+    private readonly ClusterContent _content;
+    private readonly IReadOnlyList<Definition> _declared;
+    private readonly Dictionary<Id, Definition> _all;
+    private readonly Placement _placement;
+
+    public CompatibilityCheck(PlannedCluster cluster, ClusterContent content, IReadOnlyList<Definition> declared)
+    {
+        _cluster = cluster;
+        _content = content;
+        _declared = [.. declared.Where(definition => !content.Unsupported.Contains(definition.Id.Kind))];
+
+        _all = new(content.Stored);
+        foreach (var definition in _declared) _all[definition.Id] = definition;
+
+        var limit = Declared(Kind.Setting).FirstOrDefault(setting => setting.Id.Name == ClusterShardLimit);
+        _placement = new(cluster, limit is null ? null : new(ClusterShardLimit, $"{limit.Body}", limit));
+    }
+
+    private Version Version => new(_cluster.Version.Major, _cluster.Version.Minor);
+
+    /// <summary>Returns only the problems that editing a file can fix. Quorum does not reject manually created definitions.</summary>
+    public IEnumerable<Incompatibility> Misfits()
+    {
+        var templates = _all.Values.Where(definition => definition.Id.Kind == Kind.Template);
+        var indices = templates.Select(template => NewIndex.Of(template, _all)).ToList();
+
+        // An unused component template is checked as if it were the only component of an index template.
+        var unused = Declared(Kind.Component).Except(indices.SelectMany(index => index.Parts));
+        var ofComponents = unused.Select(component => NewIndex.Of(component, _all)).Where(FitsNoDataStream);
+        var withSettings = Declared(Kind.Component).Concat(Declared(Kind.Template));
+
+        IEnumerable<Incompatibility?> found =
+        [
+            .. Declared(Kind.Setting).Select(setting => OfWatermark(setting) ?? OfShardLimit(setting)),
+            .. Declared(Kind.Ilm).SelectMany(policy => OfPolicy(policy, indices)),
+            .. Declared(Kind.Ilm).SelectMany(OfAwaitedPolicies),
+            .. _declared.Select(OfBuiltInName),
+            .. Declared(Kind.Template).Select(new TemplatePriority(_content, Version).Against),
+            .. withSettings.SelectMany(template => AnalysisFiles.Missing(template, _cluster)),
+            .. withSettings.SelectMany(OfSynonymSets),
+            .. indices.Concat(ofComponents).Select(OfPlacement),
+            .. indices.Select(OfRollover),
+        ];
+        return found.OfType<Incompatibility>().Where(misfit => misfit.In.Place.Length > 0).DistinctBy(misfit => $"{misfit}");
+    }
+
+    private IEnumerable<Definition> Declared(Kind kind) => _declared.Where(definition => definition.Id.Kind == kind);
+
+    private Incompatibility? OfWatermark(Definition setting)
+    {
+        var smallest = _cluster.DataSlots.Min(slot => slot.VolumeSize);
+        var objection = WatermarkCheck.Against(setting.Id.Name, $"{setting.Body}", smallest);
+        if (objection is null) return null;
+
+        var problem = $"{setting.Id.Name}: {setting.Body} {objection.What}";
+        return new(setting, problem, objection.Remedy, objection.Treatment == SettingHandling.Refused);
+    }
+
+    private Incompatibility? OfShardLimit(Definition setting)
+    {
+        if (setting.Id.Name is not (ClusterShardLimit or "cluster.max_shards_per_node")) return null;
+
+        var limit = NewIndex.ToNumber($"{setting.Body}");
+        var nodes = _cluster.DataSlots.Count;
+        var needed = CopiesOfQuorum + _content.Indices.Sum(CopiesOf);
+        if (limit is null or < 1 || (long)limit * nodes >= needed) return null;
+
+        return new(
+            setting,
+            $"{setting.Id.Name}={limit} leaves room for {limit * nodes} shard copies on {nodes} data nodes, "
+                + $"but the cluster needs {needed}",
+            $"raise the limit to more than {needed / nodes}",
+            IsRefused: true);
+    }
+
+    private static int CopiesOf(IndexSettings index)
+    {
+        var shards = NewIndex.ToNumber(index["index.number_of_shards"]) ?? 1;
+        var replicas = NewIndex.ToNumber(index["index.number_of_replicas"]) ?? 0;
+        return shards * (1 + replicas);
+    }
+
+    private IEnumerable<Incompatibility?> OfPolicy(Definition policy, List<NewIndex> indices)
+    {
+        var lifecycle = new Lifecycle(policy);
+        yield return lifecycle.WithoutReplicas();
+
+        // Skip a template if its shards cannot be allocated even before the first lifecycle phase. OfPlacement reports that problem.
+        var users = indices.Where(index => index[Lifecycle.NameSetting]?.Value == policy.Id.Name)
+            .DefaultIfEmpty(NewIndex.Of(policy, _all))
+            .Where(index => _placement.Against(index) is null);
+        foreach (var index in users) yield return lifecycle.InPhases(index, _placement);
+    }
+
+    private IEnumerable<Incompatibility> OfAwaitedPolicies(Definition policy) =>
+        from awaited in policy.Uses
+        where !_all.ContainsKey(awaited) && !_content.Unsupported.Contains(awaited.Kind)
+        where awaited.Name != RepositoryGoal.Nightly.Id
+        select new Incompatibility(
+            policy,
+            $"wait_for_snapshot refers to {awaited}, which does not exist",
+            $"use Quorum's snapshot policy {RepositoryGoal.Nightly.Id}, or add cluster/{Kind.Slm.Folder}/{awaited.Name}.json",
+            IsRefused: _content.IsKnown);
+
+    /// <summary>
+    /// Finds references to missing synonym sets. Elasticsearch accepts such a template, but its indices are then red or silently have no
+    /// synonyms.
+    /// </summary>
+    private IEnumerable<Incompatibility> OfSynonymSets(Definition template) =>
+        from set in template.Uses
+        where set.Kind == Kind.Synonyms && !_all.ContainsKey(set)
+        let isCertain = _content.IsKnown && !_content.HidesSynonyms
+        select new Incompatibility(
+            template,
+            isCertain ? $"there is no {set}" : $"no file declares {set}, and Quorum did not check whether the cluster has it",
+            $"correct the name, or add cluster/{set.Kind.Folder}/{set.Name}.json",
+            IsRefused: isCertain);
+
+    /// <summary>
+    /// Refuses a definition that has the name of a built-in definition. This check uses a static list, and is only for a cluster that does
+    /// not exist yet and so cannot be queried.
+    /// </summary>
+    private Incompatibility? OfBuiltInName(Definition definition)
+    {
+        var isNewCluster = _content.IsKnown && _content.Stored.Count == 0;
+        if (!isNewCluster || !BuiltInNames.Has(definition.Id, Version)) return null;
+
+        return new(definition, $"{definition.Id} is built in", BuiltInNames.RemedyFor(definition.Id), IsRefused: true);
+    }
+
+    /// <summary>
+    /// Returns false if an unused component template would work in a data stream: it sets no tier, and the hot nodes can hold its shards.
+    /// Quorum reports no allocation problem for such a component, because it may be meant for a built-in data stream.
+    /// </summary>
+    private bool FitsNoDataStream(NewIndex index)
+    {
+        if (index[Placement.TierPreference] is not null) return true;
+
+        var hot = new GivenSetting(Placement.TierPreference, NodeRole.Hot, index.Template);
+        return _placement.Against(index.With([hot])) is not null;
+    }
+
+    private Incompatibility? OfPlacement(NewIndex index)
+    {
+        var misfit = _placement.Against(index);
+        if (misfit is null) return null;
+
+        // The faulty setting may come from a component template that has no file in cluster/. In that case, point the user to the index
+        // template's file, where the setting can be overridden.
+        if (misfit.In.Place.Length == 0) misfit = misfit with { In = index.Template };
+
+        var harm = misfit.IsRefused ? "would be red" : "would stay yellow and halt every roll";
+        return misfit with { What = $"{misfit.What}, so the indices of {index.Template.Id} {harm}" };
+    }
+
+    private Incompatibility? OfRollover(NewIndex index)
+    {
+        var name = index[Lifecycle.NameSetting]?.Value;
+        var policy = name is null ? null : _all.GetValueOrDefault(new(Kind.Ilm, name));
+        if (policy is null) return null;
+
+        var misfit = new Lifecycle(policy).AgainstRollover(index);
+        return misfit is { In.Place.Length: 0 } ? misfit with { In = policy, What = OfStored(misfit) } : misfit;
+    }
+
+    private static string OfStored(Incompatibility misfit) =>
+        $"{misfit.In.Id} cannot use this policy: {misfit.What}. "
+            + "The template has no file in cluster/, so any change to it must be made in Elasticsearch";
+}

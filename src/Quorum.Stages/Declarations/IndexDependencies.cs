@@ -1,0 +1,102 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
+
+namespace Quorum.Declarations;
+
+/// <summary>
+/// Finds templates, pipelines and other definitions that indices need but the cluster lacks. Restoring an index does not restore them.
+/// </summary>
+internal sealed class IndexDependencies(ElasticsearchClient client, CancellationToken cancellation)
+{
+    /// <summary>Returns each missing definition that an index setting refers to, with the names of the affected indices.</summary>
+    public async Task<List<IGrouping<Id, string>>> MissingAsync(IEnumerable<IndexSettings> indices)
+    {
+        var uses =
+            from index in indices
+            from setting in index.All
+            let id = Definition.UsedBySetting(setting.Key, setting.Value)
+            where id is not null
+            group index.Name by id;
+
+        // Send the requests concurrently, so that they can be batched into one RunCommand call on the bastion.
+        var responses = await Task.WhenAll(uses.Select(users => client.DefinitionsAsync(users.Key.Path, cancellation)));
+        return [.. uses.Where((_, place) => responses[place] is not { Count: > 0 })];
+    }
+
+    /// <summary>
+    /// Returns a warning for each missing definition. A failed check is also only a warning, because the command's main work has succeeded.
+    /// </summary>
+    /// <param name="only">The indices to check, or null for all.</param>
+    public async Task<IEnumerable<Problem>> WarningsAsync(IReadOnlySet<string>? only = null)
+    {
+        try
+        {
+            return await FindAsync(index => only?.Contains(index) != false);
+        }
+        catch (ElasticsearchException unread)
+        {
+            const string problem = "could not check that this cluster has the templates, pipelines and policies that the indices need";
+            return [Problem.Warning($"{problem}: {unread.Message}")];
+        }
+    }
+
+    private async Task<List<Problem>> FindAsync(Func<string, bool> counts)
+    {
+        var (readingIndices, readingStreams) = (client.IndexSettingsAsync(cancellation), client.DataStreamsAsync(cancellation));
+        await Task.WhenAll(readingIndices, readingStreams);
+
+        // Skip names that begin with a dot, because Elasticsearch and Kibana manage those.
+        var streams = (await readingStreams).Where(stream => !stream.Key.StartsWith('.') && stream.Value.Any(counts)).ToDictionary();
+        var backing = streams.Values.SelectMany(indices => indices).ToHashSet();
+        var ofTheTeam = (await readingIndices).Where(index => !index.Name.StartsWith('.') || backing.Contains(index.Name));
+        var rolledOver = streams.Values.SelectMany(indices => indices.SkipLast(1));
+
+        var warnings = new List<Problem>();
+        foreach (var users in await MissingAsync(ofTheTeam.Where(index => counts(index.Name))))
+        {
+            var kind = users.Key.Kind;
+            Warn(kind, $"the {users.Key}", kind == Kind.Pipeline ? [.. users.Except(rolledOver)] : [.. users.Distinct()]);
+        }
+
+        if (streams.Count > 0) Warn(Kind.Template, "a matching index template", await WithoutTemplateAsync(streams.Keys));
+        return warnings;
+
+        void Warn(Kind kind, string missing, List<string> users)
+        {
+            if (users is []) return;
+
+            var what = $"this cluster lacks {missing}, so {Consequence(kind, RestoreSelection.Listed(users))}";
+            var declare = $"declare the missing {kind.Noun} in {ClusterFolder.Name}/{kind.Folder}";
+            if (kind != Kind.Ilm)
+            {
+                warnings.Add(Problem.Warning(what, $"{declare}, then run {Advice.Deploy}"));
+                return;
+            }
+
+            Remedy check = $"{declare}, and see what it would delete before you deploy it: {Advice.To("Plan")}";
+            var detach = LifecycleWarnings.Detaching("or, to keep these indices without a policy", users);
+            warnings.Add(Problem.Warning($"{what}. {DangerOfAPolicy(users)}", Remedy.Join([check, detach])));
+        }
+    }
+
+    public static string DangerOfAPolicy(IEnumerable<string> users) =>
+        $"A new policy of that name may delete {RestoreSelection.Listed(users)} at once, because a restored index keeps its age";
+
+    private async Task<List<string>> WithoutTemplateAsync(IEnumerable<string> streams)
+    {
+        var templates = Kind.Template.Read(await client.DefinitionsAsync(Kind.Template.Api, cancellation) ?? []).ToList();
+        return [.. streams.Where(stream => TemplateOf(stream)?.Body["data_stream"] is null)];
+
+        Definition? TemplateOf(string stream) => templates.Where(template => template.Matches(stream)).MaxBy(template => template.Priority);
+    }
+
+    private static string Consequence(Kind missing, string users)
+    {
+        if (missing == Kind.Template) return $"the next rollover of {users} will fail";
+        if (missing == Kind.Pipeline) return $"writes to {users} fail";
+
+        return missing == Kind.Ilm ? $"{users} will not be rolled over or deleted" : $"searches in {users} run without those synonyms";
+    }
+}

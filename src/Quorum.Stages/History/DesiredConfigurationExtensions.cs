@@ -1,0 +1,28 @@
+using Quorum.Foundation;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Secrets;
+
+namespace Quorum.History;
+
+/// <summary>Provides the configuration and secure settings that the next deployment would apply.</summary>
+internal static class DesiredConfigurationExtensions
+{
+    extension(StageContext context)
+    {
+        /// <summary>
+        /// The configuration that the checkout declares. It is read only once, so that a file edited during the roll is not recorded as
+        /// deployed.
+        /// </summary>
+        public Configuration Wanted => context.Part(() => new Configuration(context.Settings));
+
+        /// <summary>Returns the version of each of the team's current secure settings, without decrypting any value.</summary>
+        public async Task<Dictionary<string, long>> StoredSecretsAsync(CancellationToken cancellation)
+        {
+            var names = new SecretNames(context.Settings.ParameterPath, context.Settings.ClusterName);
+            var store = new SecretStore(context.Aws.Ssm, Redaction.Shared);
+            var stored = await SecureSettings.ReadAsync(store, names, ElasticsearchVersion.Unknown, cancellation);
+            return stored.Versions.Where(secret => !SecureSettings.IsQuorums(secret.Key)).ToDictionary();
+        }
+    }
+}

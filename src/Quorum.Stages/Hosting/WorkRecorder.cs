@@ -1,0 +1,194 @@
+using Quorum.Clients.Aws;
+using Quorum.Clients.Git;
+using Quorum.Cluster;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Images;
+using Quorum.Pipeline;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Hosting;
+
+/// <summary>
+/// Records in SSM that a command is in progress (see <see cref="Work"/>), and clears the record when the command finishes. All stages of a
+/// deployment share one record.
+/// </summary>
+internal sealed class WorkRecorder(IReadOnlyList<Command> plan)
+{
+    private Work? _open;
+    private StageContext? _context;
+    private bool _hasChanged;
+
+    /// <summary>
+    /// Starts tracking the command as in progress, and checks for unfinished work from earlier runs. The caller must hold the cluster's
+    /// lock.
+    /// </summary>
+    /// <exception cref="StageException">An earlier run's unfinished work must be completed first.</exception>
+    public async Task<Work> OpenAsync(Command command, CommandRun run)
+    {
+        if (!command.IsRecorded) return Work.None;
+
+        _open ??= await BeginAsync(command, run);
+        _open.Say = run.Output.Say;
+        _context = run.Context;
+        _context.Aws.Changes.Listener = _open.BeforeAsync;
+        return _open;
+    }
+
+    /// <summary>
+    /// Clears the "in progress" record in SSM after a command has succeeded. The stages of Deploy share one record, which is kept until the
+    /// last stage that changes the cluster has succeeded.
+    /// </summary>
+    public async Task<StageOutcome> CloseAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        if (_open is not { } work || StagesFrom(command) is [_, { HoldsLock: true }, ..]) return outcome;
+
+        var tookOver = work.HandledAs(WorkHandling.Resumes).Count + work.HandledAs(WorkHandling.Drops).Count > 0;
+        var cluster = run.Results.Cluster;
+        if (tookOver && cluster is not null) await TestLeftovers.RemoveAsync(cluster, run.Cancellation);
+
+        await work.FinishAsync();
+        Leave();
+
+        foreach (var dropped in work.HandledAs(WorkHandling.Drops))
+            outcome = outcome.Warn($"abandoned the unfinished {dropped}");
+        foreach (var left in work.HandledAs(WorkHandling.Leaves))
+            outcome = outcome.Warn($"{left} is still not finished: {left.Finish}");
+        return outcome;
+    }
+
+    /// <summary>Leaves a failed command recorded as unfinished, or clears the record if there is nothing to finish.</summary>
+    public async Task FailAsync(Command command, CommandRun run, Exception failure)
+    {
+        if (_open is not { } work) return;
+
+        try
+        {
+            if (run.Cancellation.IsCancellationRequested || run.Context.Lock.LostTo is not null) return;
+            if (!IsDeliberateStop(failure)) return;
+
+            var leavesWork = work.MayHaveChanged && await command.LeavesWorkAsync(run with { Work = work }, failure);
+            if (!leavesWork) await work.GiveUpAsync();
+        }
+        catch (Exception)
+        {
+            // Ignore this error, so that it does not hide the command's original failure. At worst, the command stays recorded as
+            // unfinished, and someone reruns it.
+        }
+    }
+
+    /// <summary>
+    /// Adds a warning to a preview for any unfinished work that the command would discard. Throws if earlier work must be completed first.
+    /// </summary>
+    public static async Task<StageOutcome> PreviewAsync(Command command, CommandRun run, StageOutcome outcome)
+    {
+        // Some previews work without AWS credentials, so check SSM for unfinished work only if the preview already uses AWS.
+        var usesAws = run.Results.Found is not null || (command.DeploysAs is not null && run.Results.Image is not null);
+        if (!command.IsRecorded || !usesAws) return outcome;
+        if (await run.Context.IsLocalCloudDownAsync(run.Cancellation)) return outcome;
+
+        var found = await AwsFailures.OrElse(_ => null, () => run.Context.UnderWay.ReadAsync(run.Cancellation));
+        foreach (var earlier in found ?? [])
+        {
+            var meeting = await command.HandleUnfinishedWorkAsync(run, earlier);
+            if (meeting == WorkHandling.Waits) throw earlier.MustWait();
+            if (meeting == WorkHandling.Drops)
+                outcome = outcome.Warn($"would abandon the unfinished {earlier}, {earlier.Origin}");
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Returns true if a run that failed with this exception is certain to have left the cluster unchanged.</summary>
+    public bool HasChangedNothing(Exception failure) => !_hasChanged && _open is not { HasChanged: true } && IsDeliberateStop(failure);
+
+    /// <summary>Stops tracking the current command. If the command is recorded in SSM as unfinished, that record stays.</summary>
+    public void Leave()
+    {
+        _hasChanged |= _open is { HasChanged: true };
+        _context?.Aws.Changes.Listener = null;
+        _context = null;
+        _open = null;
+    }
+
+    /// <summary>
+    /// Returns true if the command stopped deliberately, in a known state. Returns false if a request got no response or a Pulumi update
+    /// was aborted, because it is then unknown what was changed.
+    /// </summary>
+    private static bool IsDeliberateStop(Exception failure) =>
+        failure is StageException or ElasticsearchException or RefusedPortException && !IsCutOff(failure);
+
+    private static bool IsCutOff(Exception? failure) => failure switch
+    {
+        null or StackLockedException => false,
+        OperationCanceledException or RollCancelledException or TransientPortException or StackException => true,
+        HttpRequestException or OutOfTimeException or ElasticsearchException { IsTemporary: true } => true,
+        _ => IsCutOff(failure.InnerException),
+    };
+
+    /// <summary>
+    /// Returns the commands that are tracked as one operation, starting with this command. For a stage of Deploy, such as ProvisionInfra,
+    /// these are the stage and the deployment's remaining stages. Any other command is tracked alone.
+    /// </summary>
+    private List<Command> StagesFrom(Command command)
+    {
+        if (command.DeploysAs is null) return [command];
+
+        var later = plan.SkipWhile(each => each.Name != command.Name).Skip(1);
+        return [command, .. later.TakeWhile(each => each.DeploysAs is not null)];
+    }
+
+    private async Task<Work> BeginAsync(Command command, CommandRun run)
+    {
+        var context = run.Context;
+        var stages = StagesFrom(command);
+        var finish = stages is [_] ? command.Finish : Advice.To(stages[^1].DeploysAs!);
+        var own = new WorkRecord(finish.Target, context.Lock.Lent.Name, context.Clock.Now)
+        {
+            Options = WithoutSecrets(WorkOption.Of(finish)),
+            Settings = [.. CommandOptions.Of(run.Settings, finish).Select(Masked)],
+            Commit = new Checkout(run.Settings.Root).Head(),
+        };
+
+        var found = await ReadAsync(run);
+        var meetings = new Dictionary<WorkRecord, WorkHandling>();
+        foreach (var earlier in found)
+            meetings[earlier] = (await Task.WhenAll(stages.Select(stage => stage.HandleUnfinishedWorkAsync(run, earlier)))).Max();
+
+        var work = new Work(context.UnderWay, own, found, earlier => meetings[earlier]);
+        if (work.HandledAs(WorkHandling.Waits) is [var first, ..]) throw first.MustWait();
+
+        foreach (var earlier in work.HandledAs(WorkHandling.Resumes))
+            run.Output.Say($"This run takes over the unfinished {earlier}, {earlier.Origin}.");
+        return work;
+    }
+
+    private static async Task<IReadOnlyList<WorkRecord>> ReadAsync(CommandRun run)
+    {
+        var store = run.Context.UnderWay;
+        var found = await AwsFailures.Explain(
+            "The record of unfinished work could not be read",
+            "ssm:GetParameter",
+            () => store.ReadAsync(run.Cancellation));
+        if (found is not null) return found;
+
+        run.Output.Say($"The SSM parameter {store.Parameter} has invalid content, "
+            + $"so Quorum cannot tell whether an earlier command was interrupted. This run continues, and overwrites the parameter.");
+        return [];
+    }
+
+    /// <summary>An option with a secret is kept, because the command that finishes the work would undo it otherwise.</summary>
+    private static WorkOption Masked(WorkOption option) =>
+        new(Redaction.Shared.Apply(option.Name), option.Value is null ? null : Redaction.Shared.Apply(option.Value));
+
+    /// <returns>The command's options, or null if any of them contains a known secret. A partial list is never returned, because it would
+    /// describe a different command.</returns>
+    private static IReadOnlyList<WorkOption>? WithoutSecrets(IReadOnlyList<WorkOption> options)
+    {
+        var words = string.Join(' ', options.Select(option => $"{option.Name} {option.Value}"));
+        return Redaction.Shared.Apply(words) == words ? options : null;
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Quorum.Elasticsearch;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>
+/// Updates the copied indices with the settings and mappings that changed on the old cluster after the snapshot. Indices that need the same
+/// setting are updated in one request.
+/// </summary>
+internal sealed class DefinitionSync(ElasticsearchClient client, RestoreWatch watch, Action<string> warn, CancellationToken cancellation)
+{
+    /// <param name="unknown">The settings that the nodes do not know.</param>
+    /// <returns>The copied indices whose settings were out of date.</returns>
+    public async Task<List<string>> SettingsAsync(IReadOnlyList<DefinitionDiff> gaps, IReadOnlySet<string> unknown)
+    {
+        var changes = gaps.SelectMany(gap => gap.Settings, (gap, setting) => new Change(gap.Copy.Name, setting.Key, setting.Value))
+            .Where(change => !unknown.Contains(change.Setting))
+            .ToList();
+
+        var forClosed = new List<Change>();
+        foreach (var same in changes.GroupBy(change => (change.Setting, change.Value?.ToJsonString())))
+        {
+            var refusal = await RefusalOfAsync(PutAsync([.. same]));
+            if (refusal?.Contains("non dynamic", StringComparison.Ordinal) == true) forClosed.AddRange(same);
+            else WarnOf(refusal, [.. same]);
+        }
+
+        foreach (var ofIndex in forClosed.GroupBy(change => change.Index))
+        {
+            await client.CloseIndexAsync(ofIndex.Key, cancellation);
+            WarnOf(await RefusalOfAsync(PutAsync([.. ofIndex])), [.. ofIndex]);
+            await client.OpenIndexAsync(ofIndex.Key, cancellation);
+        }
+
+        if (forClosed.Count > 0) await watch.PrimariesAsync(IndicesOf(forClosed), cancellation);
+        return [.. IndicesOf(changes)];
+    }
+
+    /// <returns>A problem for each copied index whose mappings could not be updated to match the old cluster.</returns>
+    public async Task<List<Obstacle>> MappingsAsync(IEnumerable<DefinitionDiff> gaps)
+    {
+        var refused = new List<Obstacle>();
+        foreach (var gap in gaps.Where(gap => gap.HasOtherMappings))
+        {
+            var path = $"/{Uri.EscapeDataString(gap.Copy.Name)}/_mapping";
+            if (await RefusalOfAsync(client.DefineAsync(path, gap.Mappings(), cancellation)) is { } why)
+                refused.Add(new(
+                    gap.Copy.Name,
+                    $"its mappings have changed on the old cluster since the snapshot, "
+                        + $"and this cluster cannot apply the change without a newer snapshot: {why}",
+                    MoveVerification.NewSnapshot));
+        }
+
+        return refused;
+    }
+
+    private Task PutAsync(List<Change> changes)
+    {
+        var settings = new JsonObject();
+        foreach (var change in changes) settings[change.Setting] = change.Value?.DeepClone();
+        return client.ChangeSettingsOfAsync(IndicesOf(changes), settings, cancellation);
+    }
+
+    private void WarnOf(string? refusal, List<Change> changes)
+    {
+        if (refusal is null) return;
+
+        var settings = RestoreSelection.Listed(changes.Select(change => change.Setting));
+        warn($"the old cluster's value of {settings} could not be applied to {RestoreSelection.Listed(IndicesOf(changes))}: {refusal}");
+    }
+
+    private static IEnumerable<string> IndicesOf(List<Change> changes) => changes.Select(change => change.Index).Distinct();
+
+    /// <returns>Null when the request has succeeded.</returns>
+    private static async Task<string?> RefusalOfAsync(Task request)
+    {
+        try
+        {
+            await request;
+            return null;
+        }
+        catch (ElasticsearchException e) when (e.Status == HttpStatusCode.BadRequest)
+        {
+            return e.Cause ?? e.Reason;
+        }
+    }
+
+    private sealed record Change(string Index, string Setting, JsonNode? Value);
+}

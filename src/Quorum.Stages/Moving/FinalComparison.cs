@@ -1,0 +1,61 @@
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Snapshots;
+
+namespace Quorum.Moving;
+
+/// <summary>
+/// Verifies each copied index with <see cref="MoveVerification"/> in the final MoveIn run, and reports what was compared.
+/// </summary>
+/// <param name="origins">The snapshot name and size of each shard that this run has restored.</param>
+internal sealed class FinalComparison(
+    ElasticsearchClient client, MovePlan plan, ILookup<string, ShardOrigin> origins, CancellationToken cancellation)
+{
+    /// <summary>
+    /// Returns how the copied indices differ from the snapshot and from the old cluster. The old cluster is queried again to detect clients
+    /// that are still writing to it.
+    /// </summary>
+    public async Task<List<Obstacle>> DifferencesAsync(List<IndexSettings> copies, OldCluster? cluster)
+    {
+        var primaries = await client.PrimaryFactsAsync(copies, cancellation);
+        var old = cluster is null
+            ? null
+            : plan.Old! with { Primaries = await cluster.QueryAsync(there => there.PrimaryFactsAsync(copies, cancellation)) };
+
+        var made = old?.Primaries.Select(index => index.Key).Where(index => plan.Request.Selects(index) && plan.Old!.HasLost(index)) ?? [];
+        return
+        [
+            .. copies.Select(DifferenceOf).OfType<Obstacle>(),
+            .. made.Select(index => new Obstacle(index, "it was created on the old cluster during this run", MoveVerification.NewSnapshot)),
+        ];
+
+        Obstacle? DifferenceOf(IndexSettings copy) =>
+            MoveVerification.CompareWithOld(copy, primaries, old)
+            ?? MoveVerification.CompareWithSnapshot(copy.Name, [.. origins[copy.Name]], plan.Snapshot.Snapshot, plan.DetailOf(copy.Name));
+    }
+
+    public async Task<List<string>> LinesAsync()
+    {
+        var ofOld = plan.Old is null ? "" : "; each shard's document count and last write match the old cluster";
+        var pending = plan.Pending;
+        var lines = new List<string>();
+        foreach (var index in pending)
+        {
+            var knowsSizes = MoveVerification.KnowsSizes(plan.DetailOf(index), origins[index]);
+            var ofSnapshot = knowsSizes ? "the size matches the snapshot exactly" : "the size could not be compared with the snapshot";
+            lines.Add($"{await CountedAsync([index])}; {ofSnapshot}{ofOld}");
+        }
+
+        var kept = plan.Indices.Except(pending).ToList();
+        if (kept.Count > 0) lines.Add($"{await CountedAsync(kept)} from earlier rounds{ofOld}");
+        return lines;
+    }
+
+    /// <summary>Counts the documents with the count API, because the counts in shard statistics include nested objects.</summary>
+    private async Task<string> CountedAsync(List<string> indices)
+    {
+        var counts = await Task.WhenAll(ElasticsearchClient.InBatches(indices).Select(some => client.CountAsync(some, cancellation)));
+        return $"{RestoreSelection.Listed(indices)}: {Words.Count(counts.Sum(), "document")}";
+    }
+}

@@ -1,0 +1,91 @@
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Snapshots;
+using Quorum.Snapshots.Lifecycles;
+
+namespace Quorum.Moving;
+
+/// <summary>Abandons an unfinished move of indices from an old cluster. This needs neither the old cluster nor its snapshots.</summary>
+internal sealed class MoveAbandonment(CommandRun run, ElasticsearchClient client, MoveRequest request)
+{
+    private const string Name = "MoveIn";
+
+    private bool Deletes => request.GiveUp == UnfinishedMove.Delete;
+
+    public async Task<StageOutcome> PreviewAsync() =>
+        StageOutcome.Planned(
+            Name,
+            UnfinishedMove.Among(await CopiesAsync()) is { } move
+                ? Outlook(move)
+                : "would change nothing, because there is no move to give up");
+
+    public async Task<StageOutcome> RunAsync(string? confirm)
+    {
+        var copies = await CopiesAsync();
+        var outcome = StageOutcome.Unchanged(Name, "no move is under way");
+        if (UnfinishedMove.Among(copies) is { } move)
+        {
+            if (!run.Settings.Consent.Confirms(confirm))
+                throw new StageException(
+                    $"Nothing was changed. This command needs confirmation, because it {Outlook(move)}.",
+                    $"to confirm: {run.Settings.Consent.Confirming}");
+
+            outcome = Deletes ? await DeleteAsync(move) : await KeepAsync(move, copies);
+        }
+
+        // Unregister the old cluster's snapshot repository, which an interrupted MoveIn run leaves registered.
+        foreach (var from in run.Work.HandledAs(WorkHandling.Drops).Select(round => round.ValueOf("--move-from")).OfType<string>())
+            await client.DeleteRepositoryAsync(RestoreSource.NameOf(from), run.Cancellation);
+        return outcome;
+    }
+
+    private string Outlook(UnfinishedMove move) =>
+        Deletes ? $"would delete {move} from this cluster" : $"would give up the move, but keep {move} on this cluster, ready for writes";
+
+    private async Task<List<IndexSettings>> CopiesAsync()
+    {
+        var source = request.From == "" ? null : RestoreSource.KeyOf(request.From);
+        var indices = await client.IndexSettingsAsync(run.Cancellation);
+        var copies = indices.Where(index => request.Selects(index.Name) && MoveMark.Of(index, source) is not null).ToList();
+        if (Deletes) await RequireUnusedAsync(copies);
+        return copies;
+    }
+
+    private async Task RequireUnusedAsync(List<IndexSettings> copies)
+    {
+        var primaries = await client.PrimaryFactsAsync(copies, run.Cancellation);
+        var used = copies.Where(MayHaveWrites).Select(copy => copy.Name).ToList();
+        if (used.Count == 0) return;
+
+        throw new MoveRefusedException(
+            $"Nothing was deleted, because {RestoreSelection.Listed(used)} may hold writes that only this cluster has.",
+            $"to keep that data and delete only the other copied indices, run {UnfinishedMove.Keeping(used)}, then run {Advice.Again}");
+
+        bool MayHaveWrites(IndexSettings copy)
+        {
+            var mark = MoveMark.Of(copy)!;
+            var writes = MoveMark.WritesOf(primaries[copy.Name]);
+            return !copy.IsOn(MoveMark.Block) || mark.ShowsLaterWrites(writes) || mark.MayHideWrites(copy, writes);
+        }
+    }
+
+    private async Task<StageOutcome> DeleteAsync(UnfinishedMove move)
+    {
+        foreach (var some in ElasticsearchClient.InBatches(move.Indices)) await client.DeleteIndexAsync(some, run.Cancellation);
+        return StageOutcome.Changed(Name, $"gave the move up, and deleted {RestoreSelection.Listed(move.Indices)} from this cluster");
+    }
+
+    private async Task<StageOutcome> KeepAsync(UnfinishedMove move, List<IndexSettings> copies)
+    {
+        foreach (var closed in copies.Where(copy => copy.IsClosed)) await client.OpenIndexAsync(closed.Name, run.Cancellation);
+
+        // The copies still have the old cluster's ILM progress, which a later policy would resume.
+        var release = MoveMark.Release;
+        release[LifecycleMark.Setting] = $"{LifecycleMark.Blank}";
+        await client.ChangeSettingsOfAsync(move.Indices, release, run.Cancellation);
+        return StageOutcome.Changed(Name, $"gave the move up, and kept the copied indices, which are now ready for writes: {move}")
+            .Warn("the old cluster's aliases, its lifecycle policies and any writes after the last snapshot were not copied");
+    }
+}

@@ -1,0 +1,84 @@
+using Amazon.Runtime;
+using Quorum.Clients.Aws;
+using Quorum.Cluster;
+using Quorum.Foundation;
+using Quorum.Infra.Components;
+using Quorum.Pipeline;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+using static Quorum.Clients.Aws.TaggedInstances;
+
+namespace Quorum.Roll;
+
+/// <summary>
+/// Creates the missing DNS records of running slots. An instance writes its record only at first boot, so a recreated hosted zone would
+/// stay empty and a restarted node would find no seed hosts.
+/// </summary>
+internal sealed class SlotDnsRecords(StageContext context, IProgress<StageProgress> progress, CancellationToken cancellation)
+{
+    /// <summary>The same TTL that slot.sh uses.</summary>
+    private const int TtlSeconds = 10;
+
+    /// <returns>A warning that lists the slots whose records were missing, or null if no record was written.</returns>
+    /// <exception cref="StageException">The hosted zone was deleted, or a missing record cannot be written.</exception>
+    public async Task<string?> WriteMissingAsync()
+    {
+        var (stack, _) = await context.Provisioning().ReadAsync(context.Settings, cancellation);
+        if (StackSlots.ClusterOf(stack) is not { } cluster) return null;
+
+        var zone = stack.Named(Discovery.ZoneName)?.Id ?? throw ZoneIsGone();
+        var unnamed = await AwsFailures.OrElse(
+            NotChecked, () => AwsFailures.Classify(zone, () => UnnamedAsync(zone, cluster), cancellation));
+        if (unnamed.Count == 0) return null;
+
+        var written = await AwsFailures.Explain(
+            "The slots' missing DNS names could not be written",
+            "ec2:DescribeInstances, ecs:Describe*, ecs:List*, route53:ChangeResourceRecordSets",
+            () => AwsFailures.Classify(zone, () => WriteAsync(zone, unnamed), cancellation));
+        if (written.Count == 0) return null;
+
+        var warning = $"the private hosted zone lacked the DNS records of {Words.List(written)}, "
+            + "so Quorum created them from the instances' private IP addresses";
+        progress.Warn(warning);
+        return warning;
+    }
+
+    private async Task<List<SlotOutputs>> UnnamedAsync(string zone, InfraOutputs cluster)
+    {
+        using var http = context.Aws.Signed(HostedZone.Service);
+        var names = await new HostedZone(http, zone, cancellation).NamesAsync();
+        return [.. cluster.Slots.ExceptBy(names, slot => slot.HostName)];
+    }
+
+    // An outage of the Route 53 API must not stop a roll, because Route 53 still resolves names during such an outage.
+    private List<SlotOutputs> NotChecked(Exception failure)
+    {
+        if (failure.InnerException is AmazonServiceException { ErrorCode: "NoSuchHostedZone" }) throw ZoneIsGone();
+
+        progress.Report(new("DNS names", "not checked", Detail: failure.Message));
+        return [];
+    }
+
+    /// <summary>
+    /// Writes the DNS records. Instances that have not registered with ECS are skipped, because they are still booting and will write their
+    /// own records.
+    /// </summary>
+    /// <returns>The slots whose names were written.</returns>
+    private async Task<List<string>> WriteAsync(string zone, List<SlotOutputs> slots)
+    {
+        var running = await context.Aws.Ec2.TaggedAsync(context.Settings.ClusterName, SlotTag, [], ["running"], cancellation);
+        var registered = (await context.EcsCluster.InstancesAsync(cancellation)).Select(instance => instance.Ec2InstanceId);
+        var booted = running.IntersectBy(registered, instance => instance.InstanceId).ToLookup(instance => instance.Tags.Value(SlotTag));
+        var due = slots.FindAll(slot => booted.Contains(slot.Name));
+        if (due.Count == 0) return [];
+
+        var records = due.Select(slot => (slot.HostName, booted[slot.Name].MaxBy(instance => instance.LaunchTime)!.PrivateIpAddress));
+        using var http = await context.Aws.SignedForAChangeAsync(HostedZone.Service);
+        await new HostedZone(http, zone, cancellation).WriteAsync(records, TtlSeconds);
+        return due.ConvertAll(slot => slot.Name);
+    }
+
+    private StageException ZoneIsGone() => new(
+        $"The private hosted zone {context.Settings.Infra.DnsZone} was deleted, so a node that restarts would not find the others.",
+        $"ask an administrator to create it again: {Advice.ProvisionInfra}\nthen {Advice.Again}");
+}

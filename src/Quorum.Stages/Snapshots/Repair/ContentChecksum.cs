@@ -1,0 +1,92 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Quorum.Elasticsearch;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// A checksum over the id, routing, version and source of documents. It is independent of their order and keeps no document in memory.
+/// </summary>
+/// <param name="allowsRounding">True to compare arrays of numbers approximately, by a weighted sum. Elasticsearch 9.2 and later rebuild
+/// vectors from the index, so the last digit may change with each copy.</param>
+internal sealed class ContentChecksum(bool allowsRounding = false)
+{
+    /// <summary>The relative tolerance: a few times the precision of a 32-bit float.</summary>
+    private const double Rounding = 1e-6;
+
+    private UInt128 _hashes;
+    private double _numbers;
+    private double _magnitude;
+
+    public long Count { get; private set; }
+
+    public void Add(FoundDocument document)
+    {
+        var numbers = new List<double>();
+        var text = new StringBuilder(JsonSerializer.Serialize(new[] { document.Id, document.Routing }));
+        text.Append(document.Version).Append(' ');
+        if (allowsRounding && document.Source is { } source) Split(source, text, numbers);
+        else text.Append(document.OneLine);
+
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString()));
+        _hashes = unchecked(_hashes + BinaryPrimitives.ReadUInt128LittleEndian(hash));
+        Count++;
+
+        // Add the document's vector elements to the checksum. Multiply each by a factor that depends on its position, so that [1, 2] and
+        // [2, 1] give different sums.
+        foreach (var (place, number) in numbers.Index())
+        {
+            var weighted = number * (1 + hash[place % hash.Length]);
+            _numbers += weighted;
+            _magnitude += Math.Abs(weighted);
+        }
+    }
+
+    public void Add(ContentChecksum other)
+    {
+        _hashes = unchecked(_hashes + other._hashes);
+        _numbers += other._numbers;
+        _magnitude += other._magnitude;
+        Count += other.Count;
+    }
+
+    public bool Matches(ContentChecksum other) =>
+        Count == other.Count && _hashes == other._hashes
+        && Math.Abs(_numbers - other._numbers) <= Rounding * _magnitude;
+
+    /// <summary>
+    /// Separates the numbers in a document's arrays from the rest of its JSON. Those numbers may be vectors, which Elasticsearch can round,
+    /// so they are compared approximately. The rest is compared exactly.
+    /// </summary>
+    private static void Split(JsonElement value, StringBuilder text, List<double> numbers)
+    {
+        if (value.ValueKind == JsonValueKind.Object)
+        {
+            text.Append('{');
+            foreach (var property in value.EnumerateObject())
+                Split(property.Value, text.Append(JsonSerializer.Serialize(property.Name)), numbers);
+            text.Append('}');
+        }
+        else if (value.ValueKind == JsonValueKind.Array)
+        {
+            text.Append('[');
+            foreach (var item in value.EnumerateArray())
+            {
+                if (IsSingle(item)) numbers.Add(item.GetDouble());
+                else Split(item, text, numbers);
+                text.Append(',');
+            }
+
+            text.Append(']');
+        }
+        else
+        {
+            text.Append(value.GetRawText());
+        }
+    }
+
+    private static bool IsSingle(JsonElement value) =>
+        value.ValueKind == JsonValueKind.Number && value.TryGetSingle(out var number) && float.IsFinite(number);
+}

@@ -1,0 +1,42 @@
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// Refreshes an index that lacks shards. Elasticsearch refreshes the available shards at once, but waits a minute for the missing shards
+/// before it responds. That wait would prolong the repair's write block, so this class polls the refresh counters instead of waiting for
+/// the response.
+/// </summary>
+internal sealed class RedIndexRefresh(RepairContext site, string index)
+{
+    public async Task RunAsync(CancellationToken cancellation)
+    {
+        var before = await site.Client.RefreshCountsAsync(index, cancellation);
+        using var call = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var response = site.Client.RefreshRedIndexAsync(index, call.Token);
+        try
+        {
+            await foreach (var _ in site.WaitFor($"the refresh of {index}", Wait.NoLimit).PollsAsync(cancellation))
+            {
+                if (response.IsCompleted) break;
+
+                var now = await site.Client.RefreshCountsAsync(index, cancellation);
+                if (AreAllRefreshed(before, now)) return;
+            }
+
+            await response;
+        }
+        finally
+        {
+            await call.CancelAsync();
+            await response.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>
+    /// Returns true if every shard copy's refresh counter has increased. A copy that has moved or reports no counter counts as not
+    /// refreshed.
+    /// </summary>
+    private static bool AreAllRefreshed(Dictionary<string, long?> before, Dictionary<string, long?> now) =>
+        now.Count > 0 && now.All(copy => copy.Value > before.GetValueOrDefault(copy.Key));
+}

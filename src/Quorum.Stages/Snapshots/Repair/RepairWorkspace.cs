@@ -1,0 +1,88 @@
+using System.Security.Cryptography;
+using System.Text;
+using Quorum.Clients.Elasticsearch;
+using Quorum.Elasticsearch;
+using Quorum.Foundation;
+
+namespace Quorum.Snapshots.Repair;
+
+/// <summary>
+/// The temporary indices and snapshots for the repair of one index. Their names are derived from the index's name, so a later run can find
+/// them and repairs of different indices do not collide.
+/// </summary>
+internal sealed class RepairWorkspace(RepairContext site, string index)
+{
+    public const string Prefix = "quorum-refill-";
+
+    /// <summary>The temporary name under which the damaged index is restored from its snapshot.</summary>
+    public string SavedCopy => SavedCopyOf(index);
+
+    /// <summary>
+    /// The name of the temporary index in which Quorum rebuilds a red index. It gets the healthy shards from the live index, and the lost
+    /// shards' documents from a snapshot.
+    /// </summary>
+    public string CompleteCopy => $"{Prefix}{Mark}-whole";
+
+    /// <summary>The name of the snapshot of the surviving shards.</summary>
+    public string SurvivorsSnapshot => $"{Prefix}{Mark}-survivors";
+
+    /// <summary>
+    /// The name of the snapshot that holds the rebuilt and verified copy of a red index. Quorum restores this snapshot over the red index
+    /// to finish the repair.
+    /// </summary>
+    public string ProvedSnapshot => $"{Prefix}{Mark}-proved";
+
+    private string Mark => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(index)))[..12];
+
+    public static string SavedCopyOf(string index) => Prefix + index;
+
+    /// <summary>Restores an index, and waits for its primaries.</summary>
+    public async Task RestoreAsync(string snapshot, IndexRestoreRequest order, CancellationToken cancellation)
+    {
+        await site.Client.RestoreIndexAsync(RepairContext.Repository, snapshot, order, cancellation);
+        await site.AwaitPrimariesAsync(order.As, cancellation);
+    }
+
+    /// <param name="missing">How many of the index's shards have no primary. The snapshot cannot save these shards.</param>
+    /// <exception cref="StageException">The snapshot failed, or its number of unsaved shards is not <paramref name="missing"/>.</exception>
+    public async Task SnapshotAsync(string snapshot, string of, int missing, CancellationToken cancellation)
+    {
+        try
+        {
+            await site.Client.CreateSnapshotAsync(RepairContext.Repository, snapshot, of, cancellation);
+        }
+        catch (ElasticsearchException lost) when (lost.Type == ElasticsearchException.TypeNoAnswer)
+        {
+            // The request got no response. The polling that follows finds out whether the snapshot has started.
+        }
+
+        var taken =
+            await new SnapshotWatch(site.Client, site.Clock, site.Progress).EndOfAsync(RepairContext.Repository, snapshot, cancellation);
+        if (taken is { State: SnapshotStates.Success or SnapshotStates.Partial } && taken.FailedShards == missing) return;
+
+        throw new StageException(
+            $"The lost shards of {index} were not restored, and its documents are unchanged. To rebuild the index, "
+            + $"Quorum took a temporary snapshot of {of}, but that snapshot did not save the expected shards.",
+            $"check the cluster's current state with {Advice.Status}");
+    }
+
+    public async Task DeleteAsync(CancellationToken cancellation)
+    {
+        // First delete the repair's running snapshots, which aborts them. Then delete the temporary indices. Delete the finished snapshots
+        // last, because Elasticsearch does not delete a snapshot while an index is being restored from it.
+        string[] snapshots = [ProvedSnapshot, SurvivorsSnapshot];
+        string[] copies = [CompleteCopy, SavedCopy];
+        var listed = site.Client.SnapshotHeadsAsync(RepairContext.Repository, string.Join(',', snapshots), cancellation);
+        var present = await listed.ToListAsync(cancellation);
+        var running = present.FindAll(each => each.IsRunning);
+        foreach (var snapshot in running) await DeleteSnapshotAsync(snapshot, cancellation);
+
+        var names = await site.Client.NamesInUseAsync(cancellation);
+        foreach (var copy in copies.Where(names.Contains)) await site.Client.DeleteIndexAsync(copy, cancellation);
+
+        foreach (var snapshot in present.Except(running)) await DeleteSnapshotAsync(snapshot, cancellation);
+    }
+
+    private Task DeleteSnapshotAsync(SnapshotInfo snapshot, CancellationToken cancellation) =>
+        site.Client.DeleteSnapshotAsync(RepairContext.Repository, snapshot.Snapshot, cancellation);
+}

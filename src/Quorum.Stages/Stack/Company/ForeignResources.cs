@@ -1,0 +1,68 @@
+using Amazon.ECS;
+using Amazon.ECS.Model;
+using Quorum.Aws;
+using Quorum.Clients.Aws;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Infra.Kibana;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Finds resources that others have added to the ECS cluster or the private hosted zone, and would lose on Destroy.</summary>
+internal sealed class ForeignResources(
+    IAmazonECS ecs, Func<string, HttpClient> signed, InfraConfig config, ResourceGraph stack, CancellationToken cancellation)
+{
+    /// <summary>
+    /// Returns true for a service of Quorum, which is recognized by a task family named after the cluster and the service.
+    /// </summary>
+    public static bool IsOurs(Service service, string cluster)
+    {
+        var name = service.ServiceName;
+        var family = service.TaskDefinition?.Split('/')[^1].Split(':')[0];
+        if (name == KibanaComponent.Name) return family == KibanaComponent.Family(cluster);
+
+        return SlotSpec.IsName(name) && family == SlotSpec.AwsName(cluster, name);
+    }
+
+    /// <returns>A line for each resource that Quorum did not create. If the ECS cluster or the hosted zone cannot be read, a line reports
+    /// that failure.</returns>
+    public async Task<List<string>> FindAsync()
+    {
+        var found = await OrUnreadAsync("the ECS cluster", ServicesAsync);
+        if (stack.Named(Discovery.ZoneName) is not { } zone) return found;
+
+        using var http = signed(HostedZone.Service);
+        var hosted = new HostedZone(http, zone.Id!, cancellation);
+        var place = $"the hosted zone {config.DnsZone}";
+        found.AddRange(await OrUnreadAsync(place, async () => [.. await VpcsAsync(hosted), .. await RecordsAsync(hosted)]));
+        return found;
+    }
+
+    private Task<List<string>> OrUnreadAsync(string place, Func<Task<List<string>>> find) => AwsFailures.OrElse(
+        unread => [$"anything that others have added to {place}, which could not be read ({unread.Message})"],
+        () => AwsFailures.Classify(place, find, cancellation));
+
+    private async Task<List<string>> ServicesAsync()
+    {
+        var services = await new EcsClusterReader(ecs, config.ClusterName).ServicesAsync(cancellation);
+        return [.. services.Where(each => !IsOurs(each, config.ClusterName)).Select(each => $"the ECS service {each.ServiceName}")];
+    }
+
+    private async Task<IEnumerable<string>> VpcsAsync(HostedZone zone)
+    {
+        var own = stack.Named("vpc")?.Id ?? stack.Named("sg-slots")?.Text("vpcId") ?? config.VpcId;
+        var vpcs = await zone.VpcsAsync();
+        return vpcs.Except([own]).Select(id => $"the hosted zone's association with {id}");
+    }
+
+    private async Task<IEnumerable<string>> RecordsAsync(HostedZone zone)
+    {
+        var names = await zone.NamesAsync();
+
+        // Ignore DNS records named after slots. Slots create these records outside the stack, and a removed slot leaves its record behind.
+        var declared = stack.OfType(AwsTypes.Record).Select(record => record.Text("name") ?? "").Append(config.DnsZone);
+        return names.Except(declared).Where(name => !SlotSpec.IsName(name.Split('.')[0])).Select(name => $"the DNS name {name}");
+    }
+}

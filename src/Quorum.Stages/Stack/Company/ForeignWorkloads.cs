@@ -1,0 +1,65 @@
+using Amazon.EC2;
+using Amazon.EC2.Model;
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Input.Settings;
+using Quorum.Provisioning;
+using Quorum.Stack.Graph;
+using Task = System.Threading.Tasks.Task;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>
+/// Finds other workloads in the cluster's VPC or its <c>clients</c> security group. <c>Destroy</c> would delete the NAT gateway that they
+/// use, and then fail to delete their subnet or security group.
+/// </summary>
+internal sealed class ForeignWorkloads(IAmazonEC2 ec2, ResourceGraph stack)
+{
+    private const string Name = "others-in-the-network", Permission = "ec2:DescribeNetworkInterfaces";
+
+    /// <exception cref="StageException">Other workloads use the network, and the user has not overridden this check.</exception>
+    public async Task RequireNoneAsync(Consent consent, CancellationToken cancellation)
+    {
+        if (consent.AllowsThisRun(Name)) return;
+
+        var guests = await AwsFailures.Explain("The cluster's network could not be read", Permission, () => FindAsync(cancellation));
+        if (guests.Count == 0) return;
+
+        var lines = string.Concat(guests.Select(each => $"{Environment.NewLine}  {each}"));
+        throw new StageException(
+            "Nothing was deleted, because other workloads use the cluster's network. They would lose outbound access, and AWS would then "
+                + $"refuse to delete their subnet or security group:{lines}",
+            $"move these workloads to another network, then {Advice.Again}\n"
+                + $"to delete as much as AWS allows anyway: {consent.Allowing([Name])}");
+    }
+
+    private async Task<List<string>> FindAsync(CancellationToken cancellation)
+    {
+        var groups = stack.OfType(AwsTypes.SecurityGroup).Where(group => group.Id is not null).ToList();
+        var vpc = stack.Named("vpc")?.Id;
+        if (vpc is null && groups.Count == 0) return [];
+
+        Filter filter = vpc is null ? new("group-id", groups.ConvertAll(group => group.Id!)) : new("vpc-id", [vpc]);
+        var response = await AwsFailures.Classify(
+            Permission, () => ec2.DescribeNetworkInterfacesAsync(new() { Filters = [filter] }, cancellation), cancellation);
+
+        var ownGroups = groups.Where(group => group.Name != "sg-clients").Select(group => group.Id).ToHashSet();
+        return [.. (response.NetworkInterfaces ?? []).Where(each => !IsOurs(each, ownGroups)).Select(Describe)];
+    }
+
+    // A NAT gateway has no security group, so it is recognized by its id at the end of the interface's description.
+    private bool IsOurs(NetworkInterface found, HashSet<string?> ownGroups) =>
+        (found.Groups ?? []).Exists(group => ownGroups.Contains(group.GroupId))
+        || stack.Resources.Any(resource => resource.Custom && resource.Id is { } id && id == found.Description?.Split(' ')[^1])
+        || stack.OfType(AwsTypes.Balancer).Any(balancer => BelongsTo(balancer, found));
+
+    // A network load balancer's interface may list no security group, even when the balancer has one.
+    private static bool BelongsTo(GraphResource balancer, NetworkInterface found) =>
+        found.Description?.Split('/') is ["ELB net", var name, _] && name == balancer.Text("name");
+
+    private static string Describe(NetworkInterface found)
+    {
+        var user = found.Attachment?.InstanceId ?? found.Description;
+        return $"{found.NetworkInterfaceId} at {found.PrivateIpAddress}{(user is [_, ..] ? $", used by {user}" : "")}";
+    }
+}

@@ -1,0 +1,149 @@
+using Amazon.EC2;
+using Amazon.KeyManagementService;
+using Amazon.Runtime;
+using Quorum.Foundation;
+using Quorum.Infra;
+using Quorum.Infra.Components;
+using Quorum.Infra.Rights;
+
+namespace Quorum.Stack.Company;
+
+/// <summary>Checks that externally managed KMS keys allow access to the roles and services that need them.</summary>
+internal sealed class KmsKeyCompatibility(InfraConfig config, Func<IAmazonKeyManagementService> kms, CancellationToken cancellation)
+{
+    private const string Name = "key-policy", OfAws = "alias/aws/ebs";
+    private const string NoLaunch = "Auto Scaling, so each new instance would be terminated at launch";
+
+    private string AskForAutoScaling => $"ask the key's owner to let {config.AutoScalingRole} use it, with kms:CreateGrant";
+
+    /// <summary>
+    /// Checks that the cluster may use the configured KMS key. A key whose policy cannot be read also counts as a problem, because the risk
+    /// is high: the key encrypts the root volumes, so no instance can launch without it.
+    /// </summary>
+    public async Task<List<AccountProblem>> OfGivenAsync(string key)
+    {
+        var problems = await OrUnreadAsync(key, async () =>
+        {
+            var policy = await PolicyOfAsync(key);
+            var ofAutoScaling = await OfAutoScalingAsync(key, policy);
+            if (policy is null) return [.. ofAutoScaling, $"the policy of {key} cannot be checked, because another account owns the key"];
+
+            var logs = KeyPermissions.Logs(config);
+            var logGroup = config.Arn("logs", $"log-group:{config.LogGroup}");
+            return
+            [
+                .. ofAutoScaling,
+                .. Lacking(policy, logs, logs.Principal!.Value.Value, logGroup, $"{key} cannot be used by CloudWatch Logs"),
+                .. Lacking(
+                    policy, KeyPermissions.Roles(config), config.IamArn("role", "deploy"), null,
+                    $"{key} cannot be used by the cluster's roles"),
+            ];
+        });
+        if (problems.Count == 0) return [];
+
+        var statementByLine = KeyPermissions.OfGivenKey(config, key).Replace("{\"Sid\"", $"{Environment.NewLine}    {{\"Sid\"");
+        problems.Add($"For reference, the cluster needs these statements in the key policy:{Environment.NewLine}  {statementByLine}");
+        return [new(string.Join($"{Environment.NewLine}  ", problems), "ask the key's owner to add what the key policy lacks", Name)];
+    }
+
+    /// <summary>
+    /// Checks the account's default EBS key. Without <c>kmsKey</c>, the cluster's roles have no KMS permissions of their own, so the key
+    /// policy must grant them access.
+    /// </summary>
+    public async Task<List<AccountProblem>> OfDefaultAsync(IAmazonEC2 ec2)
+    {
+        var usual = (await ec2.GetEbsDefaultKmsKeyIdAsync(new(), cancellation)).KmsKeyId;
+        if (await CustomerKeyAsync(usual) is not { } arn) return [];
+
+        var policy = await PolicyOfAsync(arn);
+        var instance = config.IamArn("role", "instance");
+        if (policy is not null && KeyPermissions.AutoScaling(config).All(needed => policy.Lacks(needed, instance).Count == 0))
+            return (await OfAutoScalingAsync(arn, policy)).ConvertAll(problem => new AccountProblem(problem, AskForAutoScaling, Name));
+
+        var problem = $"the account encrypts new volumes with {arn}, which the slots have no permission to use";
+        var fix = $"to have Quorum create a key for this cluster, set \"kmsKey\": \"own\" in InfraOptions; "
+            + $"or, to use the account's key, set \"kmsKey\": \"{arn}\" in InfraOptions, and {AskForAutoScaling}";
+        return [new(problem, fix, Name)];
+    }
+
+    /// <summary>Checks the key of an encrypted AMI's snapshot, which Auto Scaling must use at each launch.</summary>
+    public async Task<List<AccountProblem>> OfSnapshotAsync(IAmazonEC2 ec2, string snapshot)
+    {
+        var key = "KEY-OF-THE-AMI";
+        var problems = await OrUnreadAsync($"the key of {config.AmiId}", async () =>
+        {
+            var response = await ec2.DescribeSnapshotsAsync(new() { SnapshotIds = [snapshot] }, cancellation);
+            if (await CustomerKeyAsync(response.Snapshots[0].KmsKeyId) is not { } arn) return [];
+
+            key = arn;
+            return await OfAutoScalingAsync(arn, await PolicyOfAsync(arn));
+        });
+
+        var operations = KeyPermissions.AutoScaling(config).SelectMany(needed => needed.Actions).Select(action => action.Split(':')[1]);
+        var createGrant = ShellCommand.Of($"aws kms create-grant --key-id {key} --region {config.Region}")
+            .With(["--grantee-principal", config.AutoScalingRole, "--operations", .. operations]);
+        var grant = $"have the AMI's key shared with {config.AccountId}, then: {createGrant}";
+        return problems.ConvertAll(problem => new AccountProblem($"{config.AmiId} is encrypted, and {problem}", grant, "ami-key"));
+    }
+
+    private async Task<List<string>> OfAutoScalingAsync(string key, WrittenKeyPolicy? policy)
+    {
+        var role = config.AutoScalingRole;
+        var refusal = $"{key} cannot be used by {NoLaunch}";
+        List<string> problems = policy is null
+            ? [refusal]
+            : [.. KeyPermissions.AutoScaling(config).SelectMany(needed => Lacking(policy, needed, role, null, refusal))];
+        return problems.Count == 0 || await HasGrantAsync(key, role) ? [] : problems;
+    }
+
+    private static string[] Lacking(WrittenKeyPolicy policy, Statement needed, string caller, string? logGroup, string refusal) =>
+        policy.Lacks(needed, caller, logGroup) is [_, ..] actions
+            ? [$"{refusal}: the key policy lacks {Words.List(actions)} (Sid {needed.Because} in the policy that Quorum recommends)"]
+            : [];
+
+    private async Task<List<string>> OrUnreadAsync(string key, Func<Task<List<string>>> check)
+    {
+        try
+        {
+            return await check();
+        }
+        catch (Exception unread)
+            when (unread is AmazonServiceException or AmazonClientException or HttpRequestException or TaskCanceledException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return [$"{key} cannot be checked: {unread.Message}"];
+        }
+    }
+
+    /// <returns>The key's ARN, or null when AWS manages it.</returns>
+    private async Task<string?> CustomerKeyAsync(string id)
+    {
+        if (id.EndsWith(OfAws, StringComparison.Ordinal)) return null;
+        if (IsOfAnotherAccount(id)) return id;
+
+        var key = (await kms().DescribeKeyAsync(id, cancellation)).KeyMetadata;
+        return key.KeyManager == KeyManagerType.AWS ? null : key.Arn;
+    }
+
+    private bool IsOfAnotherAccount(string key) => key.Split(':') is ["arn", _, _, _, var account, ..] && account != config.AccountId;
+
+    /// <returns>Null if another account owns the key, because KMS does not show key policies across accounts.</returns>
+    private async Task<WrittenKeyPolicy?> PolicyOfAsync(string key) =>
+        IsOfAnotherAccount(key) ? null : new((await kms().GetKeyPolicyAsync(key, "default", cancellation)).Policy);
+
+    private async Task<bool> HasGrantAsync(string key, string role)
+    {
+        string? marker = null;
+        do
+        {
+            var page = await kms().ListGrantsAsync(new() { KeyId = key, GranteePrincipal = role, Marker = marker }, cancellation);
+            if ((page.Grants ?? []).Exists(grant => grant.GranteePrincipal == role && grant.Operations?.Contains("CreateGrant") == true))
+                return true;
+
+            marker = page.NextMarker;
+        }
+        while (marker is not null);
+
+        return false;
+    }
+}

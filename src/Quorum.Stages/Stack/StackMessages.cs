@@ -1,0 +1,95 @@
+using Pulumi.Automation;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Settings;
+using Quorum.Stack.Engines;
+
+namespace Quorum.Stack;
+
+/// <summary>Builds the messages that describe an update, or explain why a stack has no cluster.</summary>
+internal static class StackMessages
+{
+    /// <summary>Describes what an update is about to do.</summary>
+    public static string Describe(StackPlan plan) => Describe(plan, operation => $"to {operation}");
+
+    /// <summary>
+    /// Builds ProvisionInfra's result: a summary line, and named values such as the number of slots. Do not rename those values, because
+    /// users' scripts may read them.
+    /// </summary>
+    /// <param name="local">The embedded AWS's report on its resources, or null for an AWS profile.</param>
+    /// <param name="adopted">The URNs of the resources that the run has imported into the stack.</param>
+    public static StageOutcome Of(
+        StackPlan plan, InfraOutputs outputs, string stack, EmbeddedAccount.Report? local, IReadOnlyCollection<string> adopted)
+    {
+        var (summary, facts) = local is null
+            ? ($"stack {stack}: {Describe(plan, Done)}",
+                [("slots", $"{outputs.Slots.Count}"), ("unchanged", $"{plan.Same}"), .. Counts(plan)])
+            : OfEmbedded(plan, outputs, local);
+        if (adopted.Count > 0) summary += $"; adopted {Words.List(adopted.Select(urn => urn.Split("::")[^1]))}";
+        return plan.IsEmpty && adopted.Count == 0
+            ? StageOutcome.Unchanged(ProvisionStage.Name, summary, facts)
+            : StageOutcome.Changed(ProvisionStage.Name, summary, facts);
+    }
+
+    public static StageException NoCluster(StackState stack, QuorumSettings settings)
+    {
+        var profile = settings.Profile;
+        if (!stack.Exists && settings.Cloud == CloudKind.Aws)
+            return new($"There is no stack {profile} yet.", Advice.ProvisionInfra.With("--profile", profile));
+
+        var rest = DestroyPlan.Of(stack.Graph, []);
+        var kept = rest.KeptNames;
+        if (rest.Deleted.Count + kept.Count == 0)
+            return new($"Nothing is provisioned for the profile {profile} yet.", Advice.ProvisionInfra);
+
+        if (rest.Deleted.Count > 0)
+            return new(
+                $"The stack {profile} has {Words.Count(rest.Deleted.Count + kept.Count, "resource")}, but no complete cluster.",
+                $"to create the missing resources, run {Advice.Deploy}\nto delete the existing resources, run {Advice.To("Destroy")}");
+
+        return new(
+            $"The cluster of the profile {profile} was destroyed. Destroy kept "
+                + $"{Words.Count(kept.Count, "resource")}, which still cost money in a real AWS account: {Words.List(kept)}.",
+            $"to start the cluster with the data that was kept, run {Advice.Deploy}\n"
+                + $"to delete that data too, see {Advice.Docs("tear-down")}");
+    }
+
+    private static string Describe(StackPlan plan, Func<string, string> verb) => plan switch
+    {
+        { IsEmpty: true } => "nothing to change",
+        { Steps: [] } => "outputs updated",
+        _ => Words.List(Counts(plan).Select(count => $"{count.Number} {verb(count.Operation)}")),
+    };
+
+    private static string Done(string operation) => operation switch
+    {
+        "read" => operation,
+        [.., 'e'] => $"{operation}d",
+        _ => $"{operation}ed",
+    };
+
+    private static IEnumerable<(string Operation, string Number)> Counts(StackPlan plan) =>
+        from count in StackPlan.OnceEach(plan.Steps).CountBy(step => step.Operation)
+        orderby count.Key
+        select ($"{count.Key}".ToLowerInvariant(), $"{count.Value}");
+
+    private static (string Summary, (string, string)[] Facts) OfEmbedded(StackPlan plan, InfraOutputs outputs, EmbeddedAccount.Report local)
+    {
+        var (added, changed, removed) = (Count(OperationType.Create), Count(OperationType.Update), Count(OperationType.Delete));
+        changed += Count(OperationType.Replace);
+        var resources = plan.Same + added + changed;
+        (string, string)[] facts =
+        [
+            ("resources", $"{resources}"), ("slots", $"{outputs.Slots.Count}"), ("added", $"{added}"), ("changed", $"{changed}"),
+            ("removed", $"{removed}"), ("kept on record only", $"{local.NoLocalMeaning.Sum(kind => kind.Count)}"),
+        ];
+
+        var summary = $"{resources} resources, {outputs.Slots.Count} slots in {outputs.Zones.Count()} zones";
+        if (added > 0 && plan.Same > 0) summary += $", {added} added";
+        if (changed > 0) summary += $", {changed} changed";
+        if (removed > 0) summary += $", {removed} removed";
+        return (plan.IsEmpty ? $"{summary}: nothing to change" : summary, facts);
+
+        int Count(OperationType operation) => plan.Steps.Count(step => step.Operation == operation);
+    }
+}

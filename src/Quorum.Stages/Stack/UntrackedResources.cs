@@ -1,0 +1,75 @@
+using Quorum.Clients.Aws;
+using Quorum.Foundation;
+using Quorum.Provisioning;
+using Quorum.Rollout;
+using Quorum.Stack.Company;
+using Quorum.Stack.Engines;
+using Quorum.Stack.Finding;
+using Quorum.Stack.Graph;
+
+namespace Quorum.Stack;
+
+/// <summary>
+/// Adopts resources that AWS created for the stack but that are missing from its state, because a run was killed or a response was lost.
+/// </summary>
+internal sealed class UntrackedResources(ClusterStack stack, CancellationToken cancellation)
+{
+    private readonly Lookup _lookup = new(
+        service => stack.Clients.Signed(service), () => stack.Clients.Kms(), stack.Settings.AccountId, stack.Settings.Region, cancellation);
+
+    private string Cluster => stack.Settings.ClusterName;
+
+    /// <inheritdoc cref="Adoption.DecideAsync"/>
+    public Task<List<GraphResource>> DecideAsync() =>
+        new Adoption(_lookup.FindAsync, stack.Settings.Consent.Allows).DecideAsync(stack.State);
+
+    /// <summary>
+    /// Searches for resources that exist although Pulumi reported their creation as failed. This happens when the provider retries a create
+    /// call that had succeeded, and gets a name conflict. Also records failed deletions for the next run to check.
+    /// </summary>
+    /// <returns>True if a resource was adopted, so that the update can continue.</returns>
+    /// <exception cref="StackException">A conflicting resource exists and cannot be adopted.</exception>
+    public async Task<bool> AdoptAfterAsync(StackException failure)
+    {
+        var doubtful = new List<GraphResource>();
+        foreach (var create in failure.FailedCreates.ExceptBy(stack.Log.Adopted, each => each.Urn))
+        {
+            if (await MayExistAsync(create)) doubtful.Add(create);
+        }
+
+        if (doubtful.Count + failure.FailedDeletes.Count == 0) return false;
+
+        List<GraphResource> foreign;
+        try
+        {
+            await stack.NoteForRepairAsync(doubtful, failure.FailedDeletes, cancellation);
+            if (doubtful.Count == 0) return false;
+
+            foreign = await new SavedRefresh(stack, cancellation).SettleAsync(await DecideAsync());
+        }
+        catch (StageException next)
+        {
+            throw new StackException($"{failure.Message}{Environment.NewLine}{next.Message}", next.Remedy, failure);
+        }
+
+        return foreign.Count == 0 ? doubtful.Exists(each => stack.Log.Adopted.Contains(each.Urn)) : throw Taken(foreign, failure);
+    }
+
+    // If AWS does not respond, assume that the resource may exist. Otherwise the next run could create a duplicate.
+    private Task<bool> MayExistAsync(GraphResource create) => AwsFailures.OrElse(
+        unread => unread is TransientPortException, async () => (await _lookup.FindAsync(create)).Ids.Count > 0);
+
+    private StackException Taken(List<GraphResource> foreign, StackException failure)
+    {
+        var tag = $"{TaggedInstances.ClusterTag}={Cluster}";
+        var names = Words.List(foreign.Select(resource => resource.Name));
+        Remedy tagOrDelete = $"if the resource belongs to this cluster and supports tags, add that tag; if nobody needs it, delete it; "
+            + $"then run {Advice.Again}\n"
+            + $"if it belongs to somebody else, see {Advice.Docs("stack")}";
+        return new(
+            $"{failure.Message}{Environment.NewLine}The AWS name of {names} is already in use in this account. "
+                + $"The existing resource is not adopted into the stack, because it does not have the tag {tag}.",
+            foreign.Exists(resource => resource.Type == AwsTypes.GitHubProvider) ? GitHubProviderCheck.UseTheExisting : tagOrDelete,
+            failure);
+    }
+}

@@ -1,0 +1,10 @@
+namespace Quorum.Testing;
+
+/// <summary>Thrown when a test finds that one of Quorum's guarantees was violated.</summary>
+internal sealed class GuaranteeViolatedException(string message) : Exception(message)
+{
+    public static void Require(bool holds, string otherwise)
+    {
+        if (!holds) throw new GuaranteeViolatedException(otherwise);
+    }
+}

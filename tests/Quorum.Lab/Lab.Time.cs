@@ -1,0 +1,58 @@
+using Amazon.Runtime;
+using Quorum.Foundation;
+using Quorum.LocalCloud.Iam;
+using Quorum.Secrets;
+
+namespace Quorum.Testing;
+
+// Helpers for scenarios that span months of virtual time.
+internal sealed partial class Lab
+{
+    /// <summary>
+    /// Advances an in-memory lab's clock in one jump, while every node keeps running. Events that were scheduled for the skipped period run
+    /// once, after the jump.
+    /// </summary>
+    public async Task PassAsync(TimeSpan time)
+    {
+        _end.Dispose();
+        World.Do(() => World.Queue.Leap(time));
+        _machine!.Clock.Leap(time);
+        _end = new(ScenarioLimit, Clock.Timers());
+
+        // The nightly snapshot and the alarms catch up.
+        await Clock.Delay(Settling, Cancellation);
+    }
+
+    /// <summary>Stores backdated certificates in SSM that expire after the specified time. No node is restarted.</summary>
+    /// <returns>The certificates' expiry time.</returns>
+    public Task<DateTimeOffset> AgeCertificatesAsync(TimeSpan left) => OnClusterAsync(async cluster =>
+    {
+        var then = new PastClock(Clock, CertificateAuthority.NodeValidity - left);
+        var material = new ClusterMaterial(cluster.Secrets.Store, cluster.Secrets.Names, cluster.Infra, then);
+        var state = await material.StateAsync(Cancellation);
+        return (await material.SignAgainAsync(state!, Cancellation)).Ends;
+    });
+
+    /// <summary>
+    /// Runs a command in an in-memory lab with a workflow's IAM role. The cluster needs the option <c>gitHubRepository</c>.
+    /// </summary>
+    /// <param name="role"><c>deploy</c> or <c>nightly</c>.</param>
+    public Task<LabRun> RunAsAsync(string role, string command)
+    {
+        var name = Settings.Infra.RoleName(role);
+        var arn = $"arn:aws:sts::{Settings.AccountId}:assumed-role/{name}/GitHubActions";
+        var id = $"ASIA{role.ToUpperInvariant()}{Clock.Now.ToUnixTimeMilliseconds()}";
+        var session = new Session(id, name, arn, "AROAWORKFLOW:GitHubActions", Clock.Now.AddHours(1), "its key", "its-token");
+        World.Do(() => World.Get<Sessions>().Add(session));
+
+        var keys = new SessionAWSCredentials(session.AccessKeyId, session.Secret, session.Token);
+        return RunAsync(PrintedAdvice.Words(command), new() { Role = keys });
+    }
+
+    private sealed class PastClock(IClock clock, TimeSpan by) : IClock
+    {
+        public DateTimeOffset Now => clock.Now - by;
+
+        public Task Delay(TimeSpan time, CancellationToken cancellation) => clock.Delay(time, cancellation);
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using System.Text;
+using System.Text.RegularExpressions;
+using Quorum.Foundation;
+using Quorum.Roll;
+
+namespace Quorum.Testing.Machine;
+
+/// <summary>Simulates AWS rate limits and a slow tunnel for a command's calls, and counts the bytes transferred.</summary>
+internal sealed class NetworkConditions(VirtualClock clock)
+{
+    /// <summary>Messages below this size in bytes are not delayed, because their transfer time is negligible.</summary>
+    private const int LeastDelayed = 2048;
+
+    /// <summary>AWS's published rate limits: the calls that share a token bucket, its capacity, and its refill rate per second.</summary>
+    private static readonly (Regex Calls, int Burst, double PerSecond)[] Limits =
+    [
+        (new("ContainerService.*(Describe|List)TaskDefinition"), 50, 20),
+        (new("ContainerService.*egisterTaskDefinition"), 20, 1),
+        (new("ContainerService.*(Create|Update|Delete)Service"), 50, 5),
+        (new("ContainerService.*(Describe|List)Services"), 100, 20),
+        (new("ContainerService.*(Describe|List)(Tasks|ContainerInstances)"), 100, 20),
+        (new("AmazonSSM.(Put|Delete)Parameter"), 3, 3),
+        (new("AmazonSSM.GetParameter"), 40, 40),
+        (new("^Describe(Instances|Volumes|LaunchTemplate)"), 100, 20),
+        (new("^Describe|DescribeAlarms|GetMetricData"), 9, 9),
+    ];
+
+    private readonly Dictionary<Regex, (double Calls, DateTimeOffset At)> _buckets = [];
+    private DateTimeOffset _tunnelFreeAt;
+    private int _blankListings;
+
+    public bool LimitsRates { get; set; }
+
+    /// <summary>The SigV4 names, such as <c>ecs</c>, of the AWS services that respond to a command's calls with 503.</summary>
+    public HashSet<string> Down { get; } = [];
+
+    /// <summary>The bandwidth of the connection to the nodes in bytes per second, or null for no limit.</summary>
+    public long? TunnelRate { get; set; }
+
+    /// <summary>
+    /// The number of shard listings without statistics that precede each complete listing. Real Elasticsearch omits statistics while a
+    /// shard relocates.
+    /// </summary>
+    public int BlankShardListings { get; set; }
+
+    /// <summary>Selects the calls, such as <c>GET /_nodes</c>, that take effect but whose response never arrives.</summary>
+    public Predicate<string>? LosesAnswer { get; set; }
+
+    /// <summary>Works like <see cref="LosesAnswer"/>, but applies only to writes to Elasticsearch.</summary>
+    public Func<string, Write, bool>? LosesAnswerToWrite { get; set; }
+
+    /// <summary>The number of calls that AWS has throttled.</summary>
+    public int Throttled { get; private set; }
+
+    /// <summary>Set this to a list to record every request that commands send, with the number of bytes sent and received.</summary>
+    public List<RecordedExchange>? Exchanges { get; set; }
+
+    /// <summary>Whether a Quorum command makes the current call. Calls from the test and its background load are never disturbed.</summary>
+    private static bool IsOfACommand => Invocation.Current is not null;
+
+    /// <returns>AWS's error response, or null if the service is up and the call is within its rate limit.</returns>
+    public HttpResponseMessage? Throttle(HttpRequestMessage request, byte[] body)
+    {
+        if (IsOfACommand && Down.Any(service => IsSignedFor(request, service)))
+            return new(HttpStatusCode.ServiceUnavailable) { Content = new StringContent(""), RequestMessage = request };
+
+        if (!LimitsRates || !IsOfACommand || OperationOf(request, body) is not { } operation) return null;
+
+        var (calls, burst, perSecond) = Array.Find(Limits, limit => limit.Calls.IsMatch(operation));
+        if (calls is null) return null;
+
+        var (left, at) = _buckets.GetValueOrDefault(calls, (burst, clock.Now));
+        left = Math.Min(burst, left + ((clock.Now - at).TotalSeconds * perSecond));
+        _buckets[calls] = (left >= 1 ? left - 1 : left, clock.Now);
+        if (left >= 1) return null;
+
+        Throttled++;
+        var refusal = operation.Contains('.')
+            ? """{"__type":"ThrottlingException","message":"Rate exceeded"}"""
+            : "<Response><Errors><Error><Code>RequestLimitExceeded</Code><Message>Rate exceeded</Message></Error></Errors></Response>";
+        return new(HttpStatusCode.BadRequest) { Content = new StringContent(refusal), RequestMessage = request };
+    }
+
+    public void DropShardNumbers(HttpRequestMessage request)
+    {
+        const string numbers = ",docs,store,seq_no.max";
+        if (!IsOfACommand || !request.RequestUri!.Query.EndsWith(numbers, StringComparison.Ordinal)) return;
+
+        _blankListings = _blankListings < BlankShardListings ? _blankListings + 1 : 0;
+        if (_blankListings > 0) request.RequestUri = new(request.RequestUri.AbsoluteUri[..^numbers.Length]);
+    }
+
+    public async Task CarryAsync(HttpRequestMessage request, byte[] body, HttpResponseMessage answer, CancellationToken cancellation)
+    {
+        if (!IsOfACommand) return;
+
+        var call = $"{request.Method} {request.RequestUri!.AbsolutePath}";
+        var isToANode = request.RequestUri.Port == TaskDefinitionSpec.HttpPort;
+        var isLostWrite = isToANode && LosesAnswerToWrite is { } loses && Write.Of(request, body) is { } write && loses(call, write);
+        if (isLostWrite || LosesAnswer?.Invoke(call) == true)
+            throw new HttpRequestException(HttpRequestError.ResponseEnded, "Connection reset");
+
+        var read = answer.Content.Headers.ContentLength ?? 0;
+        Exchanges?.Add(new(OperationOf(request, body) ?? call, body.Length, read)
+        {
+            Node = isToANode ? request.RequestUri.Host : null,
+            Question = Write.Of(request, body) is null ? request.RequestUri.Query + Encoding.UTF8.GetString(body) : null,
+        });
+        if (!isToANode || TunnelRate is not { } rate || body.Length + read < LeastDelayed) return;
+
+        _tunnelFreeAt = (_tunnelFreeAt > clock.Now ? _tunnelFreeAt : clock.Now) + TimeSpan.FromSeconds((double)(body.Length + read) / rate);
+        await Task.Delay(_tunnelFreeAt - clock.Now, clock, cancellation);
+    }
+
+    private static bool IsSignedFor(HttpRequestMessage request, string service) =>
+        request.Headers.NonValidated.TryGetValues("Authorization", out var signature)
+        && $"{signature}".Contains($"/{service}/aws4_request", StringComparison.Ordinal);
+
+    /// <returns>The AWS operation's name, or null if the request uses neither AWS's JSON protocol nor its query protocol.</returns>
+    private static string? OperationOf(HttpRequestMessage request, byte[] body)
+    {
+        if (request.Headers.TryGetValues("X-Amz-Target", out var target)) return target.Single();
+
+        return body.AsSpan().StartsWith("Action="u8) ? Encoding.UTF8.GetString(body).Split('=', '&')[1] : null;
+    }
+}
+
+/// <param name="Call">AWS's operation, or a method and a path.</param>
+internal sealed record RecordedExchange(string Call, long Sent, long Read)
+{
+    /// <summary>The host of the Elasticsearch node, or null for a call to AWS.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>The query and the body of a read. It is null for a write, whose body may hold a secret.</summary>
+    public string? Question { get; init; }
+}

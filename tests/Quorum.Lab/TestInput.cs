@@ -1,0 +1,34 @@
+using System.Reflection;
+using Quorum.Settings;
+
+namespace Quorum.Testing;
+
+/// <summary>Parses input in the test process, using the compiled build's targets and parameters and this repository's files.</summary>
+internal static class TestInput
+{
+    public const string FileName = ".nuke/parameters.mine.json";
+
+    /// <summary>The <c>Build</c> class of the compiled build.</summary>
+    public static Type Program { get; } =
+        Assembly.LoadFrom(Path.Combine(ProcessRun.Repository, "build", "bin", "Debug", "_build.dll")).GetType("Build")!;
+
+    public static BuildShape Build { get; } =
+        (BuildShape)Program.BaseType!.Assembly.GetType("Quorum.Build.Engine.BuildMembers")!.GetMethod("ShapeOf")!.Invoke(null, [Program])!;
+
+    /// <param name="variables">Environment variables as NAME=VALUE, joined by |.</param>
+    /// <param name="file">The contents of a profile file. If specified, that profile is selected.</param>
+    public static BuildInput Read(string line, string variables = "", string? file = null) =>
+        Read(line.Length == 0 ? [] : line.Split(' '), variables, file);
+
+    public static BuildInput Read(IReadOnlyList<string> arguments, string variables = "", string? file = null)
+    {
+        var environment = variables.Split('|', StringSplitOptions.RemoveEmptyEntries)
+            .Select(variable => variable.Split('=', 2))
+            .ToDictionary(parts => parts[0], parts => parts[1]);
+        if (file is not null) environment["NUKE_PROFILE"] = "mine";
+        return InputReader.Read(Build, new(arguments, environment, ProcessRun.Repository, Directory.Exists, Text));
+
+        string? Text(string path) =>
+            path.EndsWith(FileName, StringComparison.Ordinal) ? file : File.Exists(path) ? File.ReadAllText(path) : null;
+    }
+}

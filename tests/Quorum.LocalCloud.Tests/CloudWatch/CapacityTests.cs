@@ -1,0 +1,175 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
+using Quorum.Capacity;
+using Quorum.Foundation;
+using Quorum.Hosting;
+using Quorum.LocalCloud.CloudWatch;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.LocalCloud.Foundation;
+using Quorum.LocalCloud.Protocol;
+using Quorum.LocalCloud.Resources;
+using Quorum.LocalCloud.Tests.Host;
+using Quorum.Pipeline;
+using Quorum.Reporting;
+using Quorum.Running;
+using Quorum.Settings;
+using Quorum.Smoke;
+using Quorum.Status;
+
+namespace Quorum.LocalCloud.Tests.CloudWatch;
+
+/// <summary>Tests the disk forecast of <c>Status</c> and <c>Smoke</c>. The test supplies the usage history through PutMetricData.</summary>
+public sealed class CapacityTests : IAsyncLifetime
+{
+    private const string Groups = """{ "hot": { "Roles": "master data_hot data_content ingest", "PerZone": 2, "VolumeSize": 500 } }""";
+    private const long Volume = 500L << 30;
+
+    private static readonly string[] Slots = [.. from zone in "abc" from number in "12" select $"es-hot-{zone}{number}"];
+
+    private readonly string _root = Directory.CreateTempSubdirectory("quorum-room-").FullName;
+    private readonly ConcurrentQueue<(int Status, string Body)> _planted = [];
+    private TestCloud _cloud = null!;
+    private QuorumSettings _settings = null!;
+    private int _readings;
+
+    private World World => _cloud.World;
+
+    public async ValueTask InitializeAsync() =>
+        (_cloud, _settings) = await Checkout.StartAsync(_root, WatchedAreas, ("NodeGroups", Groups), ("DeployRegion", "us-east-1"));
+
+    public async ValueTask DisposeAsync()
+    {
+        await _cloud.DisposeAsync();
+        Directory.Delete(_root, recursive: true);
+    }
+
+    [Fact]
+    [Trait(Testing.Tier.Name, Testing.Tier.Scheduled)]
+    public async Task DiskSpace_FromTheFirstDayToAFillingDisk_IsReportedAndFailsNothing()
+    {
+        await CommandCalls.DeployAsync(_settings, SystemClock.Instance, _ => { }, new SynchronousProgress<StageProgress>(_ => { }));
+        Assert.Matches(
+            "hot tier disks: 0 % used; no forecast: 2 days of metrics are needed, but CloudWatch has (none|only 1 hour) from the last week",
+            await StatusAsync());
+
+        await FeedAWeekAsync(percent: 61, aDay: 0.8);
+        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"PartialData"}],"NextToken":"0"}"""));
+        Assert.EndsWith(
+            """
+            hot tier disks: 61 % used, +0.8 % a day; reaches the low watermark in 30 days
+              → raise VolumeSize from 500 to 750 for the group hot: + 120 USD a month, no restart
+            hot: the disks are too full to rebuild the shards if a zone fails (that needs usage below 57 %)
+
+            """,
+            WithoutEndOfSupport(await StatusAsync()));
+        var json = JsonNode.Parse((await RunAsync(new StatusCommand(Watch: false, Json: true))).Text)!;
+        Assert.Equal(30, (int)json["room"]![0]!["daysToLowWatermark"]!);
+        Assert.Equal("enough", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
+        await WatchAsync();
+
+        await FeedAWeekAsync(percent: 75, aDay: 1);
+        var night = await RunAsync(new SmokeCommand(_root, null, false));
+        Assert.Contains(
+            "  warning: hot tier disks: 75 % used, +1.0 % a day; reaches the low watermark in 10 days\n"
+                + "      → raise VolumeSize from 500 to ",
+            night.Text);
+        Assert.StartsWith("hot tier disks: 75 % used", night.Room!.ForTheIssue);
+        _readings = 0;
+        Assert.Null((await RunAsync(new SmokeTestClusterCommand(_root, null, false))).Room);
+        Assert.Equal(0, _readings);
+
+        _planted.Enqueue((403, """{"__type":"com.amazon.coral.service#AccessDeniedException","Message":"not authorized"}"""));
+        Assert.Contains("hot tier disks: 75 % used; no forecast: this role may not call cloudwatch:GetMetricData; ", await StatusAsync());
+        _planted.Enqueue((200, """{"MetricDataResults":[{"Id":"slot0","StatusCode":"InternalError"}]}"""));
+        Assert.Equal("", (await RunAsync(new SmokeCommand(_root, null, false))).Room!.ForTheIssue);
+
+        await RevertToTheEarlierScriptAsync();
+        var status = await StatusAsync();
+        Assert.Contains(
+            "the start-up script of es-hot-a1, es-hot-a2, es-hot-b1 and 3 more is too old to report disk usage in bytes", status);
+    }
+
+    /// <summary>
+    /// Removes the end-of-support warning from the output of Status. This test uses the real clock, so the warning depends on the date.
+    /// </summary>
+    private static string WithoutEndOfSupport(string status) => Regex.Replace(status, @".*\n  → upgrade to .*\n\z", "");
+
+    /// <summary>Checks that a refreshing Status screen reads the metric history only once an hour.</summary>
+    private async Task WatchAsync()
+    {
+        using var context = new StageContext(_settings, SystemClock.Instance);
+        var cluster = await context.ReadClusterAsync(default);
+        var room = new CapacityReader(_settings, SystemClock.Instance, cluster.Infra);
+        _readings = 0;
+        for (var look = 0; look < 3; look++) Assert.Single((await cluster.Status.ReadAsync(default, room: room)).Room);
+        Assert.InRange(_readings, 1, 2);
+    }
+
+    private async Task RevertToTheEarlierScriptAsync()
+    {
+        World.Do(() =>
+        {
+            foreach (var template in World.Get<Inventory>().Templates)
+                template.Versions[^1] = template.Latest with { ReportsBytes = false };
+            World.Set(new MetricStore());
+        });
+        var percent = Alarm.MetricKey("Quorum", "DiskUsedPercent", [("Cluster", _settings.ClusterName), ("Slot", Slots[0])]);
+        await TestCloud.UntilAsync(
+            () => Task.FromResult(World.Do(() => World.Get<MetricStore>().Read(percent, 0, long.MaxValue, 60).Any())), "the next report");
+    }
+
+    private async Task FeedAWeekAsync(double percent, double aDay)
+    {
+        var nodes = World.Get<SimulatedNodes>();
+        World.Do(() =>
+        {
+            World.Set(new MetricStore());
+            foreach (var slot in Slots) nodes.Model.SetDisk(nodes.Node(slot)!.Volume, Volume, (long)(Volume * percent / 100));
+        });
+        var now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        foreach (var slot in Slots)
+        {
+            var data = Enumerable.Range(0, DiskGrowth.Week + 1).Select(hoursAgo => new
+            {
+                MetricName = "DiskUsedBytes",
+                Dimensions = new[] { new { Name = "Cluster", Value = _settings.ClusterName }, new { Name = "Slot", Value = slot } },
+                Timestamp = now - hoursAgo * 3600,
+                Value = Volume * (percent - aDay * hoursAgo / 24) / 100,
+            });
+            var body = JsonSerializer.Serialize(new { Namespace = "Quorum", MetricData = data });
+            using var http = _cloud.Signed(_settings.Region);
+            Assert.Equal(200, (await TestCloud.CallAsync(http, "GraniteServiceVersion20100801.PutMetricData", body)).Status);
+        }
+    }
+
+    private async Task<string> StatusAsync() => (await RunAsync(new StatusCommand(Watch: false, Json: false))).Text;
+
+    private async Task<(string Text, CapacityReport? Room)> RunAsync(Command command)
+    {
+        using var output = new StringWriter { NewLine = "\n" };
+        var console = Terminal.Create(output, redirected: true, _ => null);
+        var display = new ConsoleDisplay(console, console);
+        await using var runner = new CommandRunner(_settings, SystemClock.Instance, [command], display);
+        await runner.RunAsync(command, default);
+        TestContext.Current.TestOutputHelper!.Write($"{output}");
+        return ($"{output}", runner.Results.Of<CapacityReport>());
+    }
+
+    /// <summary>Counts the GetMetricData calls, and returns any queued fake responses before the real responses.</summary>
+    private void WatchedAreas(WebApplication app, World world, AwsOperations operations)
+    {
+        app.Use((call, next) =>
+        {
+            if (!$"{call.Request.Headers["X-Amz-Target"]}".EndsWith("GetMetricData", StringComparison.Ordinal)) return next(call);
+            Interlocked.Increment(ref _readings);
+            if (!_planted.TryDequeue(out var answer)) return next(call);
+            call.Response.StatusCode = answer.Status;
+            return call.Response.WriteAsync(answer.Body);
+        });
+        Areas.All(app, world, operations);
+    }
+}

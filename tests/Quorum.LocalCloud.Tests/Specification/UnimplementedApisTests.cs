@@ -1,0 +1,40 @@
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Http;
+using Quorum.LocalCloud.Elasticsearch;
+using Quorum.LocalCloud.Tests.Elasticsearch;
+
+namespace Quorum.LocalCloud.Tests.Specification;
+
+/// <summary>Checks that the simulator either implements each API in the specification, or rejects the API as not simulated.</summary>
+public sealed partial class UnimplementedApisTests
+{
+    [Theory]
+    [InlineData(ApiSpecification.Eight)]
+    [InlineData(ApiSpecification.Nine)]
+    public async Task Api_ThatARouteTakes_IsNoLookalikeAndHasOnlyKnownParameters(string version)
+    {
+        var judge = await ApiSpecification.JudgeAsync(version);
+        await using var cluster = new SimulatedCluster();
+        var taken = 0;
+        var problems = new SortedSet<string>(StringComparer.Ordinal);
+
+        foreach (var (method, path, parameters) in judge.Apis())
+        {
+            var request = new DefaultHttpContext { Request = { Method = method, Path = Placeholder().Replace(path, "x") } }.Request;
+            var call = new RestCall(null!, request, "", default);
+            var route = cluster.Runtime.Routes.FirstOrDefault(each => each.Takes(call));
+            if (route is null || UnimplementedApis.IsUnimplementedApi(call, route)) continue;
+
+            taken++;
+            if (call.Segments.Except(["x", .. route.Path.Split('/')]).Any()) problems.Add($"{method} {path} is taken for {route}");
+            problems.UnionWith(
+                parameters.Except(route.Parameters).Where(name => !UnimplementedApis.HasParameter(name)).Select(name => $"?{name}"));
+        }
+
+        Assert.True(taken > cluster.Runtime.Routes.Count, $"only {taken} APIs were checked");
+        Assert.True(problems.Count == 0, $"Add these to {nameof(UnimplementedApis)}:\n{string.Join('\n', problems)}");
+    }
+
+    [GeneratedRegex(@"\{[^}]+\}")]
+    private static partial Regex Placeholder();
+}

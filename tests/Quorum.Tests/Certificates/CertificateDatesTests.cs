@@ -1,0 +1,52 @@
+using Quorum.Certificates;
+using Quorum.Secrets;
+using Quorum.Tests.Smoke;
+
+namespace Quorum.Tests.Certificates;
+
+public sealed class CertificateDatesTests
+{
+    private static readonly DateTimeOffset Now = Healthy.Now;
+
+    [Theory]
+    [InlineData(1, 1000, true, "^$")]
+    [InlineData(100, 1000, false, "^$")]
+    [InlineData(100, 1000, true, "^the slots that restart also get renewed certificates")]
+    [InlineData(300, 1000, false, "^renew the nodes' certificates")]
+    [InlineData(1, 500, false, "^extend the CA")]
+    public void Plan_ByTheAgeOfTheCertificates_NamesWhatTheDeploymentRenews(int age, int caDaysLeft, bool rolls, string expected) =>
+        Assert.Matches(expected, string.Join('\n', Lives(age, caDaysLeft).Planned(rolls)));
+
+    /// <summary>
+    /// A run that resumes an interrupted renewal must compute the same renewal label, because a new label restarts every slot.
+    /// </summary>
+    [Fact]
+    public void Renewal_ThatIsDue_IsNamedAfterTheSigningThatTheNodesGet()
+    {
+        var interrupted = Lives(age: 1) with { Slots = Lives(age: 300).Slots };
+
+        Assert.Equal("earlier", Lives(age: 100).NextRenewal);
+        Assert.Equal("earlier", (Lives(age: 300) with { Slots = [] }).NextRenewal);
+        Assert.Equal($"{Now:s}", Lives(age: 300).NextRenewal);
+        Assert.Equal($"{Now.AddDays(-1):s}", interrupted.NextRenewal);
+    }
+
+    [Fact]
+    public void Slot_WithAnExpiredHttpsCertificate_CountsAsExpiredDespiteAValidNodeCertificate()
+    {
+        var lives = Lives(age: 1);
+        lives = lives with { Slots = [.. lives.Slots, new("es-b1", lives.NodesEnd, new(Now.AddDays(-30), Now))] };
+
+        Assert.Equal(["es-b1"], lives.ExpiredSlots);
+        Assert.Matches("because your HTTPS certificate expired", lives.Refusal()?.Message);
+    }
+
+    /// <param name="age">The days since the nodes' certificates were signed.</param>
+    private static CertificateDates Lives(int age, int caDaysLeft = 1000)
+    {
+        var signed = Now.AddDays(-age);
+        var ends = signed + CertificateAuthority.NodeValidity;
+        var state = TlsState.First with { Renewal = "earlier" };
+        return new(Now, state, new(signed, ends, ends), new(signed, Now.AddDays(caDaysLeft)), [new("es-a1", ends, null)]);
+    }
+}

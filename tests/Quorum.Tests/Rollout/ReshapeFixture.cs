@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using Quorum.Rollout;
+using Quorum.Rollout.Reshaping;
+
+namespace Quorum.Tests.Rollout;
+
+/// <summary>
+/// A green test cluster whose slots or roles are being changed. Each slot is written as <c>name:current roles>declared roles</c>. The roles
+/// are m (master), d (data), h (hot and content) and w (warm). For example, <c>a1:md>d</c> is a slot in zone a that loses its master role,
+/// <c>a2:d></c> is being removed, and <c>a3:>w</c> is new. Each disk has 100 GiB.
+/// </summary>
+internal sealed record ReshapeFixture
+{
+    public static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    private static readonly ElasticsearchVersion Running = ElasticsearchVersion.Parse("8.17.2");
+
+    /// <param name="text">The slots, separated by spaces. A leading <c>*</c> creates the slot in each of the three zones.</param>
+    public ReshapeFixture(string text, string version = "8.17.2")
+    {
+        var slots = text.Split(' ').SelectMany(slot => slot[0] == '*' ? "abc".Select(zone => zone + slot[1..]) : [slot])
+            .Order(StringComparer.Ordinal).Select(slot => slot.Split(':', '>'))
+            .Select(parts => (Name: parts[0], Was: parts[1], Becomes: parts[^1])).ToList();
+        var planned = slots.ToLookup(slot => slot.Becomes != "", slot =>
+            new RollSlot(slot.Name, slot.Name[..1], RolesOf(slot.Becomes), slot.Becomes, "", ElasticsearchVersion.Parse(version)));
+        Shape = new Shape(new Goal("q", planned[true]), planned[false], slots.ToDictionary(slot => slot.Name, _ => 100L << 30));
+        Services = [.. slots.Select(slot => slot.Was == "" ? SlotService.Absent : Service(slot.Was))];
+        var masters = Shape.Goal.All.Where(slot => slots[slot].Was.Contains('m', StringComparison.Ordinal));
+        Cluster = new ClusterSnapshot
+        {
+            At = Now,
+            Health = HealthStatus.Green,
+            Nodes =
+                [.. slots.Select(slot => slot.Was == "" ? null : new NodeView(slot.Name, slot.Name, "", Running, RolesOf(slot.Was), 0))],
+            Joined = Shape.Goal.All.Where(slot => slots[slot].Was != ""),
+            Voters = masters,
+        };
+    }
+
+    public Shape Shape { get; }
+
+    public ImmutableArray<SlotService> Services { get; init; }
+
+    public ClusterSnapshot Cluster { get; init; }
+
+    public Policy Policy { get; init; } = Policy.Default;
+
+    public RollMemory Memory { get; init; } = new() { StartedAt = Now, LastActionAt = Now };
+
+    public bool HasRolled { get; init; } = true;
+
+    public bool HasRevived { get; init; }
+
+    public bool HasPassedRefusals { get; init; }
+
+    public string? Bootstrapped { get; init; } = "uuid";
+
+    public string? EcsUnread { get; init; }
+
+    public ReshapeView View =>
+        new(Shape, Policy, Now, EcsUnread is null ? new(Now, Services) : EcsSnapshot.Unreadable(EcsUnread, Services.Length), Cluster,
+            Bootstrapped, Memory)
+        {
+            HasRolled = HasRolled,
+            HasRevived = HasRevived,
+            HasPassedRefusals = HasPassedRefusals,
+            WithLeftFiles = new LeftoverShardFiles(Shape.Staying - Shape.Goal.Data).Note(Cluster),
+        };
+
+    public ReshapePlan Plan(DrainPace last = default) => ReshapePlan.Of(Shape, new(Now, Services), Cluster, Policy, last);
+
+    public SlotSet Slots(string names) => SlotSet.Of(names.Split(' ').Select(Shape.Goal.IndexOf));
+
+    public ReshapeFixture With(Func<ClusterSnapshot, ClusterSnapshot> change) => this with { Cluster = change(Cluster) };
+
+    /// <param name="on">The slots that hold the shard's copies. A <c>-</c> means an unassigned copy.</param>
+    public ReshapeFixture Shard(string on, long gib = 1, SlotRoles tier = SlotRoles.Content, int? least = null, string? movesTo = null)
+    {
+        var copies = on.Split(' ').Select((name, number) => new CopyView(
+            Shape.Goal.IndexOf(name), number == 0, name == "-" ? CopyState.Unassigned : CopyState.Started, true)).ToArray();
+        if (movesTo is not null) copies[0] = copies[0] with { State = CopyState.Relocating, Target = Shape.Goal.IndexOf(movesTo) };
+        var shard = new ShardView("logs", Cluster.Shards.Length, [.. copies]) { Bytes = gib << 30, Tiers = [tier], LeastCopies = least };
+        var health = shard.Started.IsEmpty ? HealthStatus.Red : shard.Unassigned > 0 ? HealthStatus.Yellow : Cluster.Health;
+        return With(cluster => cluster with { Shards = cluster.Shards.Add(shard), Health = health });
+    }
+
+    public ReshapeFixture Recorded(string names, string? reason = null) => With(cluster => cluster with
+    {
+        ShutdownRecords =
+            [.. names.Split(' ').Select(name => new ShutdownRecord(name, IndexOf(name), "remove", reason ?? RemovalMarks.Reason(name)))],
+    });
+
+    public ReshapeFixture Filter(string names) =>
+        With(cluster => cluster with { StuckSettings = [$"cluster.routing.allocation.exclude._name={names}"] });
+
+    public ReshapeFixture Excluded(string names) => With(cluster => cluster with { VotingExclusions = [.. names.Split(',')] });
+
+    public ReshapeFixture Voters(string names) => With(cluster => cluster with { Voters = Slots(names) });
+
+    public ReshapeFixture Elected(string name) => With(cluster => cluster with { ElectedMaster = Slots(name).First });
+
+    public ReshapeFixture Down(string name) => Change(name, service => service with { LiveTasks = 0, Task = null }).With(cluster =>
+        cluster with { Joined = cluster.Joined - Slots(name), Nodes = cluster.Nodes.SetItem(Slots(name).First, null) });
+
+    public ReshapeFixture Stopping(string name) => Change(name, service => service with { Desired = 0 });
+
+    public ReshapeFixture Stopped(string name) => Down(name).Stopping(name);
+
+    /// <summary>Takes the slot down and marks its ECS deployment as failed.</summary>
+    public ReshapeFixture Failed(string name) => Down(name).Change(name, service => service with { Rollout = RolloutState.Failed });
+
+    public ReshapeFixture Crashing(string name) => Down(name).Change(name, service => service with { FailedTasks = Policy.MaxFailedTasks });
+
+    public ReshapeFixture Unread() => this with
+    {
+        Cluster = Cluster with { Unread = "503", Joined = SlotSet.Empty },
+        Memory = Memory with { StartedAt = Now.AddMinutes(-5), UnreadSince = Now.AddMinutes(-5) },
+    };
+
+    public ReshapeFixture Waited(string rule, int minutes) =>
+        this with { Memory = Memory with { Waiting = new(WaitFor.Rule, rule), WaitingSince = Now.AddMinutes(-minutes) } };
+
+    private int IndexOf(string name) => Shape.Goal.IndexOf(name);
+
+    private ReshapeFixture Change(string name, Func<SlotService, SlotService> change) =>
+        this with { Services = Services.SetItem(Slots(name).First, change(Services[Slots(name).First])) };
+
+    private static SlotService Service(string roles) => new()
+    {
+        Exists = true,
+        TaskDefinition = roles,
+        Roles = RolesOf(roles),
+        Desired = 1,
+        LiveTasks = 1,
+        Task = new TaskView("task", roles, "", TaskPhase.Running, TaskHealth.Healthy, Now, null),
+    };
+
+    private static SlotRoles RolesOf(string letters) => letters.Aggregate(SlotRoles.None, (roles, letter) => roles | letter switch
+    {
+        'm' => SlotRoles.Master,
+        'd' => SlotRoles.Data,
+        'h' => SlotRoles.Hot | SlotRoles.Content,
+        'w' => SlotRoles.Warm,
+        _ => SlotRoles.Other,
+    });
+}

@@ -1,0 +1,182 @@
+using System.Text;
+using Quorum.Clients.Changes;
+using Quorum.Destroying;
+using Quorum.Foundation;
+using Quorum.Inspection;
+using Quorum.Logins;
+using Quorum.Restore;
+using Quorum.Roll;
+using Quorum.Roll.Back;
+using Quorum.Rollout;
+using Quorum.Running;
+using Quorum.Running.Unfinished;
+using Quorum.Smoke;
+using Quorum.Snapshots;
+using Quorum.Status;
+using Ssm = Amazon.SimpleSystemsManagement.Model;
+
+namespace Quorum.Tests.Running;
+
+/// <summary>Tests the record of unfinished commands: its format, which calls count as a change, and how Status reports it.</summary>
+public sealed class UnfinishedWorkTests
+{
+    private static readonly string[] Commands =
+    [
+        "Deploy", "RollService", "ProvisionInfra", "Rollback", "RotateSecrets", "RefreshInstances", "WipeSlot", "Drill",
+        "Snapshot", "RestoreDrill", "RestoreData", "Application", "Smoke", "Destroy",
+    ];
+
+    public static TheoryData<string> EachCommand => [.. Commands];
+
+    [Fact]
+    public void Text_OfAnyWorks_FitsAParameterAndKeepsTheNewest()
+    {
+        var chance = new Random(56);
+        for (var round = 0; round < 100; round++)
+        {
+            var works = Enumerable.Range(0, chance.Next(1, 30)).Select(_ => AnyWork(chance)).ToList();
+
+            var kept = WorkText.Fit(works);
+            var text = WorkText.Write(kept);
+
+            Assert.InRange(Encoding.UTF8.GetByteCount(text), 2, RecordStore.MaxBytes);
+            Assert.DoesNotContain("{{", text, StringComparison.Ordinal);
+            Assert.Equal(works[0].Since, kept[0].Since);
+            Assert.Equal(kept.Select(work => $"{work.Finish}"), WorkText.Read(text)!.Select(work => $"{work.Finish}"));
+        }
+    }
+
+    [Fact]
+    public void Text_Damaged_IsReadOrRefusedWithoutAnException()
+    {
+        var chance = new Random(57);
+        string[] pieces = ["null", "[]", "{}", "\"", ",", "7", "", "[null]"];
+        var wipe = Work("WipeSlot") with { Options = [new("--slot-to-wipe", "es-a1")], Commit = "a" };
+        var whole = WorkText.Write([wipe]);
+        var refused = 0;
+        for (var round = 0; round < 3000; round++)
+        {
+            var from = chance.Next(whole.Length);
+            var to = Math.Min(whole.Length, from + chance.Next(50));
+
+            var works = WorkText.Read(whole[..from] + pieces[chance.Next(pieces.Length)] + whole[to..]);
+
+            if (works is null) refused++;
+            else Assert.All(works, work => Assert.NotEmpty($"{work} {work.Origin} {work.Finish}"));
+        }
+
+        Assert.InRange(refused, 1, 2999);
+    }
+
+    [Fact]
+    public void Finish_OfACommand_HasItsOptionsAndNoConsentOrBody()
+    {
+        Assert.Equal("--delete-data es-a1-data", OptionsOf(new DestroyCommand("es-a1-data", Confirm: "prod")));
+        Assert.Equal("--ecs-alone", OptionsOf(new RollbackCommand(EcsAlone: true)));
+        Assert.Equal("--write-probe true", OptionsOf(new SmokeCommand("/home/ann", "smoke.json", WriteProbe: true)));
+        Assert.Equal(
+            "--shipper-name beat --shipper-indices a-*+b --login-key 30d",
+            OptionsOf(new ShipperCommand("beat", "a-*+b", LoginAction: null, LoginKey: "30d")));
+        Assert.False(new CurlCommand("/_security/user/ann", "PUT", """{"password":"x"}""", null, "prod").IsRecorded);
+
+        static string OptionsOf(Command command) => string.Join(' ', command.Finish.Words());
+    }
+
+    [Fact]
+    public void Settings_OnTheCommandLine_AreKeptWhenTheyShapeTheCluster()
+    {
+        string[] typed = ["Deploy", "--volume-size", "200", "--cluster-name", "b", "--skip-rules", "green"];
+        var run = Quorum.Input.Settings.Setting.Run("prod", typed);
+
+        Assert.Equal([("--volume-size", "200")], run.Shaping(Advice.Deploy));
+        Assert.Empty(run.Shaping(Advice.Snapshot));
+    }
+
+    [Theory]
+    [InlineData("POST", "/books/_search", "None")]
+    [InlineData("POST", "/_ingest/pipeline/_simulate", "None")]
+    [InlineData("PUT", "/_snapshot/quorum/nightly", "Prepares")]
+    [InlineData("POST", "/_snapshot/quorum/nightly/_restore", "Lasts")]
+    [InlineData("POST", "/_an_api_of_a_later_version", "Lasts")]
+    public void Call_ToElasticsearch_CountsAsAChangeUnlessItIsKnownNotTo(string method, string path, string change) =>
+        Assert.Equal(change, $"{ElasticsearchChanges.Of(new(method), path)}");
+
+    [Fact]
+    public void Call_ToAws_CountsAsAChangeUnlessItIsKnownNotTo()
+    {
+        Assert.Equal(Change.None, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/roll/lock" }));
+        Assert.Equal(Change.None, AwsChanges.Of(new Ssm.SendCommandRequest()));
+        Assert.Equal(Change.Prepares, AwsChanges.Of(new Amazon.ECR.Model.PutImageRequest()));
+        Assert.Equal(Change.Lasts, AwsChanges.Of(new Ssm.PutParameterRequest { Name = "/quorum/a/tls/state" }));
+        Assert.Equal(Change.Lasts, AwsChanges.Of(new Amazon.ECS.Model.UpdateServiceRequest()));
+    }
+
+    [Theory]
+    [MemberData(nameof(EachCommand))]
+    public void GettingDataBack_BesideAnyUnfinishedWork_NeverWaits(string earlier)
+    {
+        Command[] rescues =
+        [
+            new SnapshotCommand(SnapshotChecksums: false),
+            new WipeSlotCommand("es-a1"),
+            RestoreDataCommand.For(Quorum.Snapshots.RestoreRequest.Read(null, "books", null, null, null)),
+        ];
+
+        Assert.DoesNotContain(rescues, rescue => UnfinishedWorkRules.HandlingOf(rescue.Finish, Work(earlier)) == WorkHandling.Waits);
+    }
+
+    [Theory]
+    [MemberData(nameof(EachCommand))]
+    public void Status_OfAnyUnfinishedWork_NamesItBesideEveryOtherProblem(string command)
+    {
+        var seen = Seen(SlotState.Stopped) with { Expiring = "in 3 days" };
+
+        var problems = ProblemList.Of(seen, [Work(command)]);
+
+        Assert.Contains(problems, problem => $"{problem.Next}" == $"finish it with {Advice.To(command)}");
+        Assert.Contains(problems, problem => problem.Name == "stopped");
+        Assert.Contains(problems, problem => problem.Name == "certificate");
+    }
+
+    [Theory]
+    [InlineData("Rollback")]
+    [InlineData("RotateSecrets")]
+    [InlineData("Destroy")]
+    public void Status_OfASlotThatTheWorkHasStopped_AdvisesOnlyThatWork(string command)
+    {
+        var seen = Seen(SlotState.Stopped) with { Unfinished = ["the last roll was interrupted"] };
+
+        var steps = ProblemList.Of(seen, [Work(command)]).Select(problem => $"{problem.Next}").Distinct();
+
+        Assert.Equal([$"finish it with {Advice.To(command)}"], steps);
+    }
+
+    [Fact]
+    public void Status_OfARotationThatAReleaseLeft_NamesItBehindTheStoppedSlot()
+    {
+        var seen = Seen(SlotState.Stopped) with { Rotation = Quorum.Secrets.RotationStep.Trust };
+
+        Assert.Equal(["stopped", "rotating"], ProblemList.Of(seen, []).Select(problem => problem.Name));
+    }
+
+    private static Symptoms Seen(SlotState first) =>
+        new("prod", "parameters.json", [new("es-a1", first), new("es-b1", SlotState.In), new("es-c1", SlotState.In)])
+        {
+            FormedAs = "uuid",
+            Uuid = "uuid",
+            Health = HealthStatus.Yellow,
+        };
+
+    private static WorkRecord Work(string command) => new(command, "ann on desk", DateTimeOffset.UnixEpoch);
+
+    private static WorkRecord AnyWork(Random chance)
+    {
+        var length = chance.Next(4) == 0 ? chance.Next(6000) : chance.Next(40);
+        var value = new string(chance.GetItems<char>("ab{{}\"\\ü+ ", length));
+        return Work(Commands[chance.Next(Commands.Length)]) with
+        {
+            Since = DateTimeOffset.UnixEpoch.AddSeconds(chance.Next()),
+            Options = [new("--restore-indices", value)],
+        };
+    }
+}

@@ -1,0 +1,25 @@
+using Quorum.Snapshots.Restore;
+
+namespace Quorum.Tests.Snapshots;
+
+public sealed class SnapshotLocationTests
+{
+    private static readonly string[] Pieces =
+        ["s3://", "backups", "backups/prod", "Old_1", "/", "/", "/", ".", "..", "@eu-west-1", "@", "\\", "*", " ", "\n", "ü"];
+
+    [Fact]
+    public void Parse_OfAnyText_RefusesItOrStaysInsideTheBucket()
+    {
+        var random = new Random(59);
+        var texts = Enumerable.Range(0, 20_000).Select(_ => string.Concat(random.GetItems(Pieces, random.Next(8))));
+        var places = texts.Select(SnapshotLocation.Parse).OfType<SnapshotLocation>().ToList();
+
+        Assert.Contains(places, place => place is { Name: not null, Folder: not "", Region: not null });
+        foreach (var place in places.Where(place => place is { Name: not null, Folder: not "" }))
+        {
+            Assert.DoesNotContain(place.Folder.Split('/'), folder => folder is "" or "." or "..");
+            Assert.DoesNotMatch(@"[\\*\s]", place.Name + place.Folder);
+            Assert.Equal(place with { Region = null }, SnapshotLocation.Parse($"s3://{place.Name}/{place.Folder}/"));
+        }
+    }
+}
